@@ -42,6 +42,9 @@ final class LockRequests {
     /** Whether commits waited for no standby at the last try. Each check resets it, because that may change. */
     private boolean alone;
 
+    /** Whether a try has found the server in recovery, which ends the session. */
+    private boolean inRecovery;
+
     private int warmUps;
 
     LockRequests(
@@ -229,47 +232,54 @@ final class LockRequests {
         room = Math.max(Math.min(free / 4, PostgresProtocol.BATCH), free / 8);
     }
 
+    /** How many more locks this session may take, after it has got those. */
+    private long allowance(Set<LockId> got) {
+        return Math.max(0, Math.max(share - held.size() - got.size(), room));
+    }
+
     /** Locks for which the server has no room count as held by somebody else. */
     private Reply attempt(List<LockId> locks) throws SQLException, RefusedException {
         Set<LockId> got = new LinkedHashSet<>();
-        boolean primary = true;
-        int from = 0;
-        int some;
-        do {
-            int left = locks.size() - from;
-            long rest = share - held.size() - got.size();
-            if (left > Math.max(rest, room)) {
-                look(); // takes longer with each lock on the server; the next check looks, too
+        long most = allowance(got);
+        // Usually others hold all of them. So the table is looked at only when one has proved free.
+        List<LockId> left = attempt(locks, locks.size() <= most ? most : Math.min(1, most), got);
+        while (!left.isEmpty()) {
+            look(); // takes longer with each lock on the server; the next check looks, too
+            most = allowance(got);
+            if (most == 0) {
+                connection.warn(Problems.lockTableShare(held.size() + got.size()));
+                break;
             }
-            some = (int) Math.max(0, Math.min(left, Math.max(rest, room)));
-            primary &= attempt(locks.subList(from, from + some), got);
-            from += some;
-        } while (from < locks.size() && some >= PostgresProtocol.BATCH);
-        held.addAll(got);
-        if (from < locks.size()) {
-            connection.warn(Problems.lockTableShare(held.size()));
+            left = attempt(left, most, got);
+            if (most < PostgresProtocol.BATCH) {
+                break; // many small statements would delay the next check, so a later poll takes the rest
+            }
         }
-        return new Reply.Got(got, primary, marks);
+        held.addAll(got);
+        return new Reply.Got(got, !inRecovery, marks);
     }
 
-    /** Adds to {@code got}. Returns false on a server in recovery. */
-    private boolean attempt(List<LockId> locks, Set<LockId> got) throws SQLException, RefusedException {
-        PreparedStatement statement = connection.prepare(Sql.TRY, channel, Long.toString(marks + 1), locks);
-        int before = got.size();
-        boolean primary = true;
+    /** Takes up to {@code most} of the locks and adds them to {@code got}. Returns the locks that it has not tried. */
+    private List<LockId> attempt(List<LockId> locks, long most, Set<LockId> got) throws SQLException, RefusedException {
+        PreparedStatement statement = connection.prepare(Sql.TRY, locks, channel, Long.toString(marks + 1), most);
+        int taken = 0;
+        int last = 0;
         try (ResultSet rows = statement.executeQuery()) {
             while (rows.next()) {
                 if (rows.getBoolean(2)) {
-                    got.add(locks.get(rows.getInt(1) - 1));
-                    room--;
+                    int place = rows.getInt(1);
+                    got.add(locks.get(place - 1));
+                    last = Math.max(last, place);
+                    taken++;
                 }
-                primary &= !rows.getBoolean(3);
+                inRecovery |= rows.getBoolean(3);
                 alone = rows.getBoolean(4);
             }
         }
-        marks += got.size() > before ? 1 : 0;
+        room -= taken;
+        marks += taken > 0 ? 1 : 0;
         connection.refuseWarnings(statement);
-        return primary;
+        return taken < most ? List.of() : locks.subList(last, locks.size());
     }
 
     /**

@@ -54,11 +54,16 @@ final class Sql {
      */
     static final String AT_ONCE = ", (select set_config('synchronous_commit', 'off', true))";
 
-    /** Sends {@code mark} once for all locks that it gets, because the server drops what a transaction repeats. */
-    static final String TRY = "select k.i, case when pg_is_in_recovery() then false when case k.s when 1 then"
+    /**
+     * Tries locks in their order, until it has as many as the last parameter allows. Returns a row for each lock that it gets,
+     * or one row without a place. Sends {@code mark} once for all of them, because the server drops what a transaction repeats.
+     */
+    static final String TRY = "select got.i, got.i is not null, pg_is_in_recovery(),"
+            + " (select current_setting('synchronous_standby_names') = '')" + AT_ONCE
+            + " from (select) one left join (select k.i from " + LOCKS
+            + " where case when pg_is_in_recovery() then false when case k.s when 1 then"
             + " pg_try_advisory_lock(" + NUMBER + ") else pg_try_advisory_lock(k.a, k.b) end"
-            + " then pg_notify(?, 'mark ' || ?) is not null else false end, pg_is_in_recovery(),"
-            + " (select current_setting('synchronous_standby_names') = '')" + AT_ONCE + " from " + LOCKS;
+            + " then pg_notify(?, 'mark ' || ?) is not null else false end limit ?) got on true";
 
     /** The places in the server's table of locks: for each session, and in all. */
     static final String PLACES = "select s.each, s.each * (current_setting('max_connections')::bigint"

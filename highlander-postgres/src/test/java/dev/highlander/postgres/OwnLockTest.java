@@ -107,7 +107,7 @@ final class OwnLockTest {
     /** Tries until it has the lock. Returns the messages that came until then. */
     private static List<String> takeOver(Connection session, int mark) {
         try (PreparedStatement attempt = session.prepareStatement(Sql.TRY)) {
-            Query.set(attempt, "clean_and_free", Integer.toString(mark), List.of(NUMBER));
+            Query.set(attempt, List.of(NUMBER), "clean_and_free", Integer.toString(mark), 1L);
             boolean got = false;
             while (!got) {
                 try (ResultSet row = attempt.executeQuery()) {
