@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,7 @@ final class PlacementRunner {
     private final PlacementMachine machine;
     private final Subscription messages;
 
-    private final List<PlacementMessage> heard = new ArrayList<>();
+    private final Queue<PlacementMessage> heard = new ConcurrentLinkedQueue<>();
     private Agenda.@Nullable Timer timer;
     private long lookAt = Long.MAX_VALUE;
     private boolean looksNext;
@@ -56,14 +58,18 @@ final class PlacementRunner {
     private void hear(String text) {
         List<PlacementMessage> said = PlacementMessage.parse(text);
         if (!said.isEmpty()) {
-            decisions.execute(() -> {
-                heard.addAll(said);
-                if (said.stream().anyMatch(PlacementMessage.Next.class::isInstance)) {
-                    lookNext();
-                } else {
-                    lookSoon();
-                }
-            });
+            heard.addAll(said);
+            boolean namesNext = said.stream().anyMatch(PlacementMessage.Next.class::isInstance);
+            decisions.execute(namesNext ? this::lookBeforeGrants : this::lookSoon);
+        }
+    }
+
+    /** Grants that came after a message may be queued already. They would start children that are meant for another node. */
+    private void lookBeforeGrants() {
+        if (locks.time().nanos() < restsUntil) {
+            lookBy(restsUntil);
+        } else if (!heard.isEmpty()) {
+            look();
         }
     }
 
@@ -116,8 +122,10 @@ final class PlacementRunner {
     }
 
     private void decide(List<SingletonRunner> open) {
-        List<PlacementMessage> news = List.copyOf(heard);
-        heard.clear();
+        List<PlacementMessage> news = new ArrayList<>();
+        for (PlacementMessage each = heard.poll(); each != null; each = heard.poll()) {
+            news.add(each);
+        }
         List<Part> parts = open.stream()
                 .map(each -> new Part(each.key(), each.placement(), each.stage()))
                 .toList();
