@@ -22,20 +22,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Measures what a node costs the database, and how long many keys take to change hands. It prints the figures. */
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 final class CostTest {
     /** The number of statements after which the rate is computed. */
     private static final int COUNTED = 40;
 
-    private static final long LIMIT = TimeUnit.MINUTES.toNanos(2);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @Test
     void statements_and_takeovers_on_postgres() throws Exception {
@@ -57,16 +59,16 @@ final class CostTest {
             AtomicLong statements = new AtomicLong();
             try (JdbcLocks holder = open(url, "holder-" + keys, statements)) {
                 Holds first = new Holds(holder, keys);
-                first.await(keys);
+                first.awaitAll(keys);
                 try (JdbcLocks standby = open(url, "standby-" + keys, new AtomicLong())) {
                     Holds second = new Holds(standby, keys);
                     long before = statements.get();
                     long from = System.nanoTime();
-                    await().atMost(Duration.ofNanos(LIMIT)).until(() -> statements.get() >= before + COUNTED);
+                    await().atMost(LIMIT).until(() -> statements.get() >= before + COUNTED);
                     double rate = (statements.get() - before) * 1e9 / (System.nanoTime() - from);
 
                     long free = deleteNode(url, "holder-" + keys); // as a fence does
-                    second.await(keys);
+                    second.awaitAll(keys);
                     System.out.printf(
                             "%s, %d keys: %.2f statements a second and node, all taken %.2f s after they came free%n",
                             database, keys, rate, (System.nanoTime() - free) / 1e9);
@@ -105,12 +107,8 @@ final class CostTest {
                     .toList();
         }
 
-        void await(int keys) {
-            long end = System.nanoTime() + LIMIT;
-            while (holds.size() < keys && System.nanoTime() < end) {
-                Thread.onSpinWait();
-            }
-            assertThat(holds).hasSize(keys);
+        void awaitAll(int keys) {
+            await().pollInterval(Duration.ofMillis(10)).atMost(LIMIT).until(holds::size, size -> size == keys);
         }
 
         void releaseAll() {
