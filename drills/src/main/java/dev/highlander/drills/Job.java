@@ -8,9 +8,12 @@ package dev.highlander.drills;
  * @param period how often, in milliseconds
  */
 public record Job(LineLog log, long period) {
+    /** Linked in advance, because that would delay the first line. */
+    private static final Runnable NO_CHECK = () -> {};
+
     /** Runs until it is interrupted. */
     public void run(long token) {
-        run(token, () -> {});
+        run(token, NO_CHECK);
     }
 
     /** Runs until it is interrupted, or {@code check}, which is asked before each line, throws. */
