@@ -25,7 +25,7 @@ public final class Main {
             once ("for good": until one was killed, after 4 s).
 
             first: how long the first handover in the life of two JVMs takes, on Postgres, on a peer cluster, with
-            highlander run, and with a plain pg_advisory_lock. N times, 30 unless given, which takes half an hour. With
+            highlander run, and with a plain pg_advisory_lock. N times, 30 unless given, which takes 15 minutes. With
             words, only the rows whose title contains one of them.
 
             keys: what 1, 10, 100, 1000 and 10000 keys (or those numbers of them) cost three nodes, and how long it takes

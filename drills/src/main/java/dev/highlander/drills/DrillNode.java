@@ -95,7 +95,7 @@ public final class DrillNode {
         return switch (arguments.mode()) {
             case MANY_TASKS -> highlander.task(id, this::idle).threads(threads);
             case TASK -> highlander.task(id, term -> job.run(term.token()));
-            case CAREFUL_TASK, LISTENING_TASK -> highlander.task(id, term -> job.run(term.token(), term::ensureHeld));
+            case CAREFUL_TASK, LISTENING_TASK -> highlander.task(id, term -> job.run(term.token(), term));
             case COMMAND ->
                 ChildSpec.command(
                         id,

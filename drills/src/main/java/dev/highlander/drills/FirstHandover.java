@@ -28,7 +28,7 @@ import java.util.OptionalLong;
 public final class FirstHandover implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     /** The start of a JVM and its rehearsals are over by then. */
-    private static final long REST = millis(2000);
+    private static final long REST = millis(4000);
     /** The end of one way's nodes is over by then. */
     private static final long PAUSE = millis(300);
 
@@ -117,16 +117,25 @@ public final class FirstHandover implements AutoCloseable {
 
     /** The nodes of all ways start together, which saves time, and hand over one after the other. */
     private void measure(List<Times> order, String name) throws InterruptedException {
+        List<List<String>> places = new ArrayList<>();
+        List<NodeProcess> firsts = new ArrayList<>();
+        for (int i = 0; i < order.size(); i++) {
+            Way way = order.get(i).way;
+            places.add(way.onServer ? onServer() : addresses());
+            firsts.add(start(way, name + "-" + i + "-first", places.get(i).get(0)));
+        }
         List<Pair> pairs = new ArrayList<>();
-        for (Times times : order) {
-            List<String> places = times.way.onServer ? onServer() : addresses();
-            String pair = name + "-" + pairs.size();
-            NodeProcess first = start(times.way, pair + "-first", places.get(0));
+        for (int i = 0; i < order.size(); i++) {
+            Times times = order.get(i);
+            NodeProcess first = firsts.get(i);
             watch.await(
                     first.name() + " runs",
                     LIMIT,
                     () -> watch.of(first.name()).running().isPresent());
-            pairs.add(new Pair(times, first, start(times.way, pair + "-second", places.get(1))));
+            pairs.add(new Pair(
+                    times,
+                    first,
+                    start(times.way, name + "-" + i + "-second", places.get(i).get(1))));
         }
         for (Pair pair : pairs) {
             watch.await(

@@ -1,5 +1,8 @@
 package dev.highlander.drills;
 
+import dev.highlander.Term;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The work that only one process may do: it writes a line every {@link #period} and checks nothing but its own interrupt,
  * as most work does.
@@ -8,22 +11,21 @@ package dev.highlander.drills;
  * @param period how often, in milliseconds
  */
 public record Job(LineLog log, long period) {
-    /** Linked in advance, because that would delay the first line. */
-    private static final Runnable NO_CHECK = () -> {};
-
     /** Runs until it is interrupted. */
     public void run(long token) {
-        run(token, NO_CHECK);
+        run(token, null);
     }
 
-    /** Runs until it is interrupted, or {@code check}, which is asked before each line, throws. */
+    /** Runs until it is interrupted, or {@code term} is over. A lambda for that check would delay the first line. */
     @SuppressWarnings("ThreadSleep") // the pace of the work itself
-    void run(long token, Runnable check) {
+    void run(long token, @Nullable Term term) {
         log.add(Line.Kind.START, token);
         try {
             while (true) {
                 Thread.sleep(period);
-                check.run();
+                if (term != null) {
+                    term.ensureHeld();
+                }
                 log.add(Line.Kind.RUN, token);
             }
         } catch (InterruptedException e) {

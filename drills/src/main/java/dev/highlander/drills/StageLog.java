@@ -1,5 +1,6 @@
 package dev.highlander.drills;
 
+import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.lock.Condition;
 import java.time.Duration;
@@ -14,12 +15,15 @@ public record StageLog(LineLog log) {
     /** Writes the stage that a singleton has reached, if people measure it. */
     public void tell(Transition transition) {
         long token = transition.token().orElse(0);
-        switch (transition.to()) {
-            case SETTLING -> note(Line.Kind.GRANTED, transition, token);
-            case STARTING -> note(Line.Kind.STARTING, transition, token);
-            case STOPPING -> log.add(Line.Kind.STOPPING, token);
-            case STANDBY, CLOSED -> note(Line.Kind.RELEASED, transition, token);
-            case RUNNING, STUCK -> {}
+        State to = transition.to(); // a switch would load a class during the handover
+        if (to == State.SETTLING) {
+            note(Line.Kind.GRANTED, transition, token);
+        } else if (to == State.STARTING) {
+            note(Line.Kind.STARTING, transition, token);
+        } else if (to == State.STOPPING) {
+            log.add(Line.Kind.STOPPING, token);
+        } else if (to == State.STANDBY || to == State.CLOSED) {
+            note(Line.Kind.RELEASED, transition, token);
         }
     }
 
