@@ -2,6 +2,7 @@ package dev.highlander.cluster;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A key together with its namespace.
@@ -24,5 +25,16 @@ record ClusterKey(String namespace, Key key) {
     @Override
     public String toString() {
         return key.toString();
+    }
+
+    /** Written out, as in {@link Peer}. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClusterKey that && that.namespace.equals(namespace) && that.key.equals(key);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * namespace.hashCode() + key.hashCode();
     }
 }

@@ -181,7 +181,7 @@ final class ClusterSession {
 
     /** Nobody joined this node while it was alone in {@code lonely}. */
     private void reportSolitude(ClusterView lonely, String expected) {
-        if (!lonely.equals(view) || ending) {
+        if (view == null || !lonely.id().equals(view.id()) || ending) {
             return;
         }
         if (protocol.isUnlisted()) {

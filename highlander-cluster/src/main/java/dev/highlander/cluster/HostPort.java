@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** An address as users write it: {@code host:port}, {@code [::1]:port} or {@code host}. */
 record HostPort(String host, int port) {
@@ -78,5 +79,16 @@ record HostPort(String host, int port) {
     @Override
     public String toString() {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+    }
+
+    /** Written out, as in {@link Peer}. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HostPort that && that.host.equals(host) && that.port == port;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * host.hashCode() + port;
     }
 }

@@ -33,8 +33,8 @@ final class TakeoverRehearsal {
     private static final String NAME = "highlander-rehearsal";
     /** Most applications have started by then, and most nodes have joined. */
     private static final long DELAY_NANOS = 3_000_000_000L;
-    /** Enough that the JVM compiles the code. */
-    private static final int TIMES = 100;
+    /** Once for each kind of takeover. Enough rounds for the JVM to compile the code would make each start more expensive. */
+    private static final int TIMES = 2;
 
     /** Enough for all answers of the two members. */
     private static final int ROUNDS = 5;
@@ -146,7 +146,7 @@ final class TakeoverRehearsal {
             }
         }
         if (clean) {
-            var unused = first.on(List.of(new Event.Closed()), now());
+            var unused = second.on(heard(first.on(List.of(new Event.Closed()), now()), FIRST), now());
         } else {
             ClusterView alone = new ClusterView(new ViewId(2, SECOND), List.of(SECOND));
             isHeldBySecond = isGranted(second.on(List.of(new Event.Installed(SECOND, alone)), now()));

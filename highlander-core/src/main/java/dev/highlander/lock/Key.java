@@ -135,6 +135,17 @@ public sealed interface Key {
      * @param value the number
      */
     record Numbered(long value) implements Key {
+        /** Written out, as in {@link Named}. */
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Numbered that && that.value == value;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(value);
+        }
+
         @Override
         public String toString() {
             return "#" + value;
