@@ -377,7 +377,11 @@ public final class ChildRun {
     /** Whether {@code thread} is the child's own, so that it must not wait for the child to end. */
     public boolean owns(Thread thread) {
         try {
-            return isStarting(thread) || present().stream().anyMatch(one -> one.owns(thread));
+            boolean owns = isStarting(thread);
+            for (Child one : present()) { // without a lambda, which would be linked during a handover
+                owns = owns || one.owns(thread);
+            }
+            return owns;
         } catch (Throwable t) { // then nobody can tell; the worst is that a child waits for itself until it is killed
             return false;
         }

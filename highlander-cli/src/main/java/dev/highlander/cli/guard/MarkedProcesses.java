@@ -1,6 +1,8 @@
 package dev.highlander.cli.guard;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -63,16 +65,20 @@ final class MarkedProcesses {
         return at < 0 ? "" : limits.substring(at + LOCKS.length()).strip().split("\\s", 2)[0];
     }
 
+    /** Uses a plain stream, because a handover waits for this, and a channel is much slower until its code is compiled. */
     private static String read(Path file) throws IOException {
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
+        try (InputStream in = new FileInputStream(file.toFile())) {
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
     }
 
     private static List<ProcessHandle> find(Predicate<Path> wanted) throws IOException {
         List<ProcessHandle> found = new ArrayList<>();
         Set<String> kernel = ofKernel();
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC)) {
             for (Path process : processes) {
-                if (!kernel.contains(process.getFileName().toString()) && wanted.test(process)) {
+                String name = process.getFileName().toString();
+                if (Character.isDigit(name.charAt(0)) && !kernel.contains(name) && wanted.test(process)) {
                     handle(process).ifPresent(found::add);
                 }
             }
