@@ -10,6 +10,7 @@ module dev.highlander.core {
             dev.highlander.cluster,
             dev.highlander.jdbc,
             dev.highlander.postgres,
+            dev.highlander.spring,
             dev.highlander.testkit;
     exports dev.highlander.supervisor;
     exports dev.highlander.time;
