@@ -69,6 +69,9 @@ final class Stack {
                 .setViewAckCollectionTimeout(timings.installed().toMillis())
                 .setMergeTimeout(Math.min(timings.silence().toMillis(), LONGEST_MERGE_MILLIS)));
         all.add(new FRAG2().setFragSize(FRAGMENT_BYTES));
+        for (Protocol each : all) {
+            each.enableStats(false); // Nobody reads them, and they delay the start and each change of the view.
+        }
         JChannel channel = new Channel(all);
         channel.setName(node);
         return channel;

@@ -3,11 +3,9 @@ package dev.highlander.cluster;
 import dev.highlander.cluster.ClusterMessage.Who;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
-import dev.highlander.lock.Condition;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.LookAlikes;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.kit.Claimants;
@@ -20,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
@@ -70,7 +67,6 @@ final class TakeoverRehearsal {
                     TakeoverRehearsal rehearsal = new TakeoverRehearsal(time);
                     int unusedToo = rehearsal.run();
                     var unusedAsWell = rehearsal.grant();
-                    Condition unusedCondition = rehearsal.close();
                     LockSupport.parkNanos(DELAY_NANOS);
                     var unusedFinally = ExclusionRehearsal.run();
                 } catch (Exception | OutOfMemoryError | LinkageError e) {
@@ -100,28 +96,6 @@ final class TakeoverRehearsal {
                 claimant,
                 number -> claimants.granted(number, 1, 1, new Trust(now(), Lease.DEFAULT, time), time.nanos()));
         return released.whenComplete((hold, never) -> claim.withdraw());
-    }
-
-    /** Claims a key where there is no cluster, and closes the session. Returns the condition that this leaves. */
-    Condition close() {
-        CountDownLatch closed = new CountDownLatch(1);
-        ClusterSession session = new ClusterSession(
-                SETTINGS,
-                Namespace.DEFAULT,
-                time,
-                member(NAME),
-                joining -> {
-                    closed.await();
-                    throw new IOException("There is no cluster.");
-                },
-                NAME,
-                NAME,
-                null);
-        Claim unused = session.claim(Key.number(1), claimant);
-        new LookAlikes().close();
-        session.close();
-        closed.countDown();
-        return session.conditions.present();
     }
 
     /** The first member gives the key back and leaves if {@code clean}, or else is excluded. */

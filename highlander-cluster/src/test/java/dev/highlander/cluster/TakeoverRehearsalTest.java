@@ -2,7 +2,6 @@ package dev.highlander.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.lock.Condition;
 import dev.highlander.time.Time;
 import org.junit.jupiter.api.Test;
 
@@ -15,10 +14,5 @@ class TakeoverRehearsalTest {
     @Test
     void a_claimant_gets_a_key_and_gives_it_back() {
         assertThat(new TakeoverRehearsal(Time.system()).grant().join()).isEqualTo(1);
-    }
-
-    @Test
-    void a_lock_service_that_reaches_nobody_is_closed() {
-        assertThat(new TakeoverRehearsal(Time.system()).close()).isEqualTo(Condition.closed());
     }
 }
