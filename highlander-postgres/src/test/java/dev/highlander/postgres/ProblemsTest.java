@@ -320,7 +320,7 @@ class ProblemsTest {
             22012 | SERVER_ERROR         | See the server's log; nodes keep trying.
             XX000 | SERVER_ERROR         | See the server's log; nodes keep trying.
             """)
-    void D8_eachSqlStateHasANameAndARemedy(String state, String code, String remedy) {
+    void each_sql_state_has_a_name_and_a_remedy(String state, String code, String remedy) {
         Problem problem = of(state, "FATAL: what the server said\n  Detail: more");
 
         assertThat(problem.code()).isEqualTo(code);
