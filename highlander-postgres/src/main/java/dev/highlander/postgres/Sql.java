@@ -57,6 +57,8 @@ final class Sql {
     /**
      * Tries locks in their order, until it has as many as the last parameter allows. Returns a row for each lock that it gets,
      * or one row without a place. Sends {@code mark} once for all of them, because the server drops what a transaction repeats.
+     *
+     * <p>Do not sort before the limit: the server would then take locks that no row reports.
      */
     static final String TRY = "select got.i, got.i is not null, pg_is_in_recovery(),"
             + " (select current_setting('synchronous_standby_names') = '')" + AT_ONCE

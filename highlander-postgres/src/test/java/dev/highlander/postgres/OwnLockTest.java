@@ -104,6 +104,19 @@ final class OwnLockTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {14, 18})
+    void a_try_takes_no_lock_beyond_its_limit(int major) throws SQLException {
+        Connection session = connect(major);
+        List<LockId> free = List.of(new LockId(-77, 1, true), new LockId(-77, 2, true), new LockId(-77, 3, true));
+        String own = "select objid from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()";
+
+        List<Integer> reported = Query.all(session, Sql.TRY, List.of(free, "limited", "1", 2L), row -> row.getInt(1));
+
+        assertThat(reported).containsExactly(1, 2);
+        assertThat(Query.all(session, own, List.of(), row -> row.getInt(1))).containsExactlyInAnyOrder(1, 2);
+    }
+
     /** Tries until it has the lock. Returns the messages that came until then. */
     private static List<String> takeOver(Connection session, int mark) {
         try (PreparedStatement attempt = session.prepareStatement(Sql.TRY)) {
