@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -171,13 +172,20 @@ final class TrapsTest {
             }
             CountDownLatch checks = new CountDownLatch(15);
             for (PostgresLocks locks : three) {
-                locks.listenToChecks(check -> checks.countDown());
-                for (int i = 0; i < 500; i++) {
-                    locks.claim(Key.of(locks.node().name() + i), keeper);
-                }
+                AtomicBoolean claimed = new AtomicBoolean();
+                locks.listenToChecks(check -> {
+                    // On the session's thread, so they come at once. A few at a time use the room of the last check.
+                    if (!claimed.getAndSet(true)) {
+                        for (int i = 0; i < 500; i++) {
+                            locks.claim(Key.of(locks.node().name() + i), keeper);
+                        }
+                    }
+                    checks.countDown();
+                });
             }
 
-            while (checks.getCount() > 0) {
+            long end = System.nanoTime() + Nodes.PATIENCE.toNanos();
+            while (checks.getCount() > 0 || (keeper.holds.size() < 200 && System.nanoTime() - end < 0)) {
                 assertThat(flag(statement, "select bool_and(pg_try_advisory_lock(i)) from generate_series(1, 20) i"))
                         .isTrue();
                 statement.execute("select pg_advisory_unlock_all()");
