@@ -665,8 +665,6 @@
     <profile>
       <id>thorough</id>
       <properties>
-        <!-- Long simulations and explorations gain from the second compiler. -->
-        <argLine>-XX:+UseSerialGC</argLine>
         <tests.with.tag>thorough</tests.with.tag>
         <tests.without.tag></tests.without.tag>
         <errorprone.main>${errorprone.all} ${errorprone.null}</errorprone.main>
