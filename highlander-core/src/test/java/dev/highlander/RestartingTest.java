@@ -92,7 +92,7 @@ class RestartingTest {
         }
 
         @Test
-        void b8_in_place_one_too_many_leaves_the_key_to_others_each_time() {
+        void in_place_one_too_many_leaves_the_key_to_others_each_time() {
             Restarting restarting = restarting(2, true, 60);
             check(restarting, 0, IN_PLACE, IN_PLACE, ASIDE);
             check(restarting, 61, IN_PLACE, IN_PLACE, ASIDE);

@@ -77,7 +77,7 @@ class ProgressOfASingletonTest {
     }
 
     @Test
-    void b9_a_silent_child_is_restarted_in_place_once_it_is_seen_dead() {
+    void a_silent_child_is_restarted_in_place_once_it_is_seen_dead() {
         stage.highlander = stage.highlander.restartInPlace(1, Duration.ofHours(1));
         Singleton singleton = stage.run(reporting());
         Term first = term.get();

@@ -67,7 +67,7 @@ class SupervisedSingletonsTest {
     }
 
     @Test
-    void c9_a_wrapped_child_is_listed_as_a_supervisor_with_a_child_that_lives_on_the_holder_only() throws Exception {
+    void a_wrapped_child_is_listed_as_a_supervisor_with_a_child_that_lives_on_the_holder_only() throws Exception {
         Child app = start(oneForOne(stage.highlander.wrap(puppets.spec())));
         assertThat(app.children()).containsExactly(new ChildInfo("child", ChildType.SUPERVISOR, true));
 

@@ -46,7 +46,7 @@ class DemoIT {
 
     /** With {@code -Ddemo.cluster=true}, since it takes half a minute. */
     @Test
-    void e4_e6_e7_splits_and_heals_a_peer_cluster_and_shows_the_receipts() {
+    void splits_and_heals_a_peer_cluster_and_shows_the_receipts() {
         assumeTrue(Boolean.getBoolean("demo.cluster"), "with -Ddemo.cluster=true");
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Paper paper = new Paper(new PrintStream(told, true, UTF_8), false);

@@ -60,7 +60,7 @@ final class RestartsOnPostgresTest {
     }
 
     @Test
-    void b8_a_child_that_crash_loops_on_one_node_keeps_its_token_and_then_runs_on_another() throws Exception {
+    void a_child_that_crash_loops_on_one_node_keeps_its_token_and_then_runs_on_another() throws Exception {
         try (Supervisor bad = app("bad", true)) {
             String first = next();
             assertThat(List.of(next(), next()))

@@ -46,7 +46,7 @@ class RandomFaultsTest {
     }
 
     @Test
-    void c1_c7_trees_of_bad_children_keep_their_order_their_times_and_never_run_a_child_twice() {
+    void trees_of_bad_children_keep_their_order_their_times_and_never_run_a_child_twice() {
         Map<String, Integer> seen = new HashMap<>();
         for (int number = 0; number < TREES; number++) {
             Walk walk = new Walk(number, SupervisorMachine::new);

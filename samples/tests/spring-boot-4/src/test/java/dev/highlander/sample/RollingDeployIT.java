@@ -47,7 +47,7 @@ class RollingDeployIT {
     }
 
     @Test
-    void d9_one_of_two_instances_works_and_the_other_takes_over_when_it_is_killed_or_drained() throws Exception {
+    void one_of_two_instances_works_and_the_other_takes_over_when_it_is_killed_or_drained() throws Exception {
         start();
         start();
         for (int round = 0; round < ROUNDS; round++) {
