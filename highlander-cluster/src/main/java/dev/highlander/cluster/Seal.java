@@ -42,6 +42,10 @@ final class Seal extends Protocol {
     private final SecretKey key;
     private final byte[] cluster;
     private final Consumer<Problem> alarm;
+    // A cipher takes longer to make than to use, so each direction keeps one.
+    private final Cipher closing = cipher(); // guarded by itself
+    private final Cipher opening = cipher(); // guarded by itself
+
     private final SecureRandom random = new SecureRandom();
     private byte[] prefix = new byte[8]; // guarded by this
     private int counter; // guarded by this
@@ -64,6 +68,14 @@ final class Seal extends Protocol {
             return new SecretKeySpec(derived, "AES");
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("This Java runtime can't derive a key from a secret.", e);
+        }
+    }
+
+    private static Cipher cipher() {
+        try {
+            return Cipher.getInstance("AES/GCM/NoPadding");
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("This Java runtime can't encrypt with AES-GCM.", e);
         }
     }
 
@@ -144,8 +156,11 @@ final class Seal extends Protocol {
 
     byte[] close(ByteArray plain) throws GeneralSecurityException {
         byte[] nonce = nonce();
-        Cipher cipher = cipher(Cipher.ENCRYPT_MODE, nonce, 0);
-        byte[] sealed = cipher.doFinal(plain.getArray(), plain.getOffset(), plain.getLength());
+        byte[] sealed;
+        synchronized (closing) {
+            begin(closing, Cipher.ENCRYPT_MODE, nonce, 0);
+            sealed = closing.doFinal(plain.getArray(), plain.getOffset(), plain.getLength());
+        }
         return ByteBuffer.allocate(NONCE_BYTES + sealed.length)
                 .put(nonce)
                 .put(sealed)
@@ -156,14 +171,15 @@ final class Seal extends Protocol {
         if (sealed == null || length < NONCE_BYTES + TAG_BITS / 8) {
             throw new GeneralSecurityException("too short for a sealed message");
         }
-        return cipher(Cipher.DECRYPT_MODE, sealed, offset).doFinal(sealed, offset + NONCE_BYTES, length - NONCE_BYTES);
+        synchronized (opening) {
+            begin(opening, Cipher.DECRYPT_MODE, sealed, offset);
+            return opening.doFinal(sealed, offset + NONCE_BYTES, length - NONCE_BYTES);
+        }
     }
 
-    private Cipher cipher(int mode, byte[] nonce, int offset) throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    private void begin(Cipher cipher, int mode, byte[] nonce, int offset) throws GeneralSecurityException {
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce, offset, NONCE_BYTES));
         cipher.updateAAD(cluster);
-        return cipher;
     }
 
     private synchronized byte[] nonce() {

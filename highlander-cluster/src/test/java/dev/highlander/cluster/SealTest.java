@@ -8,9 +8,14 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.Message;
@@ -127,6 +132,37 @@ class SealTest {
         }
 
         assertThat(alarms).hasSizeLessThan(100).isNotEmpty();
+    }
+
+    @Test
+    void a_forged_message_does_not_spoil_the_next_one() {
+        Node sender = node(one);
+        Node receiver = node(other);
+        Message forged = sender.sealed(other);
+        forged.getArray()[forged.getLength() - 1] ^= 1;
+
+        assertThat(receiver.hears(forged)).isEmpty();
+        assertThat(receiver.hears(sender.sealed(other))).hasSize(1);
+    }
+
+    @Test
+    void many_threads_seal_and_open_at_once() throws Exception {
+        Seal seal = node(one).seal;
+        Callable<Void> traffic = () -> {
+            for (int i = 0; i < 2000; i++) {
+                byte[] sealed = seal.close(new ByteArray(TEXT));
+                assertThat(seal.open(sealed, 0, sealed.length)).isEqualTo(TEXT);
+            }
+            return null;
+        };
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Void> each : threads.invokeAll(Collections.nCopies(4, traffic))) {
+                each.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     @Test
