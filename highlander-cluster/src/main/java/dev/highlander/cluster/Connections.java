@@ -18,11 +18,13 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
+import org.jgroups.Event;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.logging.JDKLogImpl;
 import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.DefaultSocketFactory;
 import org.jgroups.util.Util;
@@ -156,6 +158,25 @@ final class Connections extends TCP {
     protected void handleConnect() throws Exception {
         srv.log(new Quiet());
         super.handleConnect();
+    }
+
+    /**
+     * Reports a member whose connection broke. The connection's own thread calls this as it ends, so it may block.
+     *
+     * <p>JGroups would link three lambdas and wake another thread first. After a crash, nobody runs the child meanwhile.
+     */
+    @Override
+    public void connectionClosed(Connection connection) {
+        GMS membership = stack.findProtocol(GMS.class);
+        if (!connected || membership.isLeaving() || connection.isClosedGracefully()) {
+            return;
+        }
+        if (connection.peerAddress() instanceof PhysicalAddress address) {
+            Address member = logical_addr_cache.getByValue(address);
+            if (member != null && members.contains(member)) {
+                up_prot.up(new Event(Event.SUSPECT, List.of(member)));
+            }
+        }
     }
 
     @Override

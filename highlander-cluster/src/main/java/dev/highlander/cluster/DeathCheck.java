@@ -57,7 +57,7 @@ final class DeathCheck extends Protocol {
         return down_prot.down(event);
     }
 
-    /** May block: the transport calls this on a thread of its own. */
+    /** May block: the transport calls this on the thread of the connection that broke. */
     @Override
     public @Nullable Object up(Event event) {
         if (event.getType() != Event.SUSPECT) {
