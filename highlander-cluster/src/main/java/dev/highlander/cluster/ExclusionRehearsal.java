@@ -5,10 +5,10 @@ import java.util.List;
 import org.jgroups.Address;
 import org.jgroups.EmptyMessage;
 import org.jgroups.Event;
-import org.jgroups.JChannel;
 import org.jgroups.View;
 import org.jgroups.protocols.SHARED_LOOPBACK;
 import org.jgroups.protocols.SHARED_LOOPBACK_PING;
+import org.jgroups.protocols.TP;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
@@ -32,8 +32,8 @@ final class ExclusionRehearsal {
     static View run() throws Exception {
         DeathCheck check = new DeathCheck();
         List<Protocol> transport = List.of(new SHARED_LOOPBACK(), new SHARED_LOOPBACK_PING(), check);
-        JChannel channel = Stack.channel(NAME, transport, null, TIMINGS, problem -> {});
-        ProtocolStack stack = channel.getProtocolStack();
+        ProtocolStack stack = Stack.uninitialized(NAME, transport, null, TIMINGS, problem -> {}).getProtocolStack();
+        initialize(stack);
         GMS membership = stack.findProtocol(GMS.class);
         Address self = UUID.randomUUID();
         Address dead = UUID.randomUUID();
@@ -52,6 +52,18 @@ final class ExclusionRehearsal {
             membership.getDownProtocol().down(new Event(Event.DISCONNECT, self));
             stack.stopStack(NAME);
             stack.destroy();
+        }
+    }
+
+    /** {@link ProtocolStack#init} also searches all protocols for annotations, which costs more than the whole rehearsal. */
+    private static void initialize(ProtocolStack stack) throws Exception {
+        stack.setDownProtocol(stack.getTopProtocol());
+        TP transport = stack.getTransport();
+        transport.init();
+        transport.getThreadPool().init();
+        transport.getDiagnosticsHandler().setEnabled(false); // It would open a port.
+        for (Protocol each = transport.getUpProtocol(); !each.equals(stack); each = each.getUpProtocol()) {
+            each.init();
         }
     }
 }

@@ -44,6 +44,15 @@ final class Stack {
     static JChannel channel(
             String node, List<Protocol> transport, @Nullable Seal seal, Timings timings, Consumer<Problem> alarm)
             throws Exception {
+        JChannel channel = uninitialized(node, transport, seal, timings, alarm);
+        channel.getProtocolStack().init();
+        channel.getProtocolStack().getTransport().getDiagnosticsHandler().setEnabled(false);
+        return channel;
+    }
+
+    /** The same channel before its protocols are initialized. */
+    static JChannel uninitialized(
+            String node, List<Protocol> transport, @Nullable Seal seal, Timings timings, Consumer<Problem> alarm) {
         List<Protocol> all = new ArrayList<>(transport.subList(0, 1));
         if (seal != null) {
             all.add(seal);
@@ -82,15 +91,12 @@ final class Stack {
      * application may have them for a channel of its own. {@code new JChannel(protocols)} would obey them.
      */
     private static final class Channel extends JChannel {
-        Channel(List<Protocol> protocols) throws Exception {
+        Channel(List<Protocol> protocols) {
             super(false);
             prot_stack = new ProtocolStack().setChannel(this);
             for (Protocol protocol : protocols) {
                 prot_stack.addProtocol(protocol);
-                protocol.setProtocolStack(prot_stack);
             }
-            prot_stack.init();
-            prot_stack.getTransport().getDiagnosticsHandler().setEnabled(false);
         }
     }
 
@@ -104,7 +110,6 @@ final class Stack {
         tcp.tcpNodelay(true); // Messages are few, and others wait for them.
         tcp.setSockConnTimeout(500);
         tcp.setPeerAddrReadTimeout(300); // A connection that says nothing keeps others waiting for so long.
-        tcp.enableSuspectEvents(true);
         discovery.asyncDiscovery(true); // Otherwise it blocks the timer thread, which also sends heartbeats.
         return List.of(tcp, discovery, new DeathCheck());
     }
