@@ -168,8 +168,13 @@ public final class Cluster implements AutoCloseable {
 
     /** Waits until all nodes contend and exactly one of them is at work, and returns that one. */
     public NodeProcess awaitCalm(Duration max) throws InterruptedException {
-        watch.await("three nodes contend and one works", max, () -> atWork().size() == 1 && allReady());
-        return atWork().get(0);
+        List<NodeProcess> working = new ArrayList<>();
+        watch.await("three nodes contend and one works", max, () -> {
+            working.clear();
+            working.addAll(atWork(MachineClock.nanos()));
+            return allReady() && working.size() == 1;
+        });
+        return working.get(0);
     }
 
     private boolean allReady() {
@@ -180,15 +185,14 @@ public final class Cluster implements AutoCloseable {
     private void requireAlive() {
         for (NodeProcess node : nodes()) {
             if (!node.isAlive()) {
-                throw new DrillException(
-                        node.name() + " has ended by itself; see its .out in " + setup.directory + ".");
+                throw new DrillException(node.name() + " has ended by itself. Its output:\n" + node.said());
             }
         }
     }
 
-    /** The nodes whose body has written just now. */
-    private List<NodeProcess> atWork() {
-        long fresh = MachineClock.nanos() - Judge.FRESH / 2;
+    /** The nodes whose body has written just before {@code now}. */
+    private List<NodeProcess> atWork(long now) {
+        long fresh = now - Judge.FRESH / 2;
         return nodes().stream()
                 .filter(node -> watch.of(node.name()).lastRun() >= fresh
                         && watch.of(node.name()).running().isPresent())
@@ -196,7 +200,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     boolean isAtWork(NodeProcess node) {
-        return atWork().equals(List.of(node));
+        return atWork(MachineClock.nanos()).equals(List.of(node));
     }
 
     /** The node whose body began last. */
