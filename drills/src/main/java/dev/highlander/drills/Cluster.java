@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Three nodes, each in a process of its own with a wire of its own to each server; whoever dies is replaced. */
 public final class Cluster implements AutoCloseable {
@@ -156,14 +157,17 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Notes what was done to a node, now. */
-    long mark(What what, NodeProcess node, Fault fault) {
-        Marker marker = new Marker(MachineClock.nanos(), what, node.name(), fault);
+    void mark(What what, NodeProcess node, Fault fault) {
+        mark(MachineClock.nanos(), what, node, fault);
+    }
+
+    void mark(long at, What what, NodeProcess node, Fault fault) {
+        Marker marker = new Marker(at, what, node.name(), fault);
         synchronized (markers) {
             markers.add(marker);
         }
         marker.appendTo(setup.directory);
         listener.did(marker);
-        return marker.at();
     }
 
     /** Waits until all nodes contend and exactly one of them is at work, and returns that one. */
@@ -199,8 +203,13 @@ public final class Cluster implements AutoCloseable {
                 .toList();
     }
 
-    boolean isAtWork(NodeProcess node) {
-        return atWork(MachineClock.nanos()).equals(List.of(node));
+    /** The present time, if only this node works. The judge counts a fault with that time as a hit. */
+    OptionalLong nowIfAtWork(NodeProcess node) {
+        synchronized (watch) {
+            watch.look();
+            long now = MachineClock.nanos();
+            return atWork(now).equals(List.of(node)) ? OptionalLong.of(now) : OptionalLong.empty();
+        }
     }
 
     /** The node whose body began last. */

@@ -165,8 +165,9 @@ public final class CommandDrill implements AutoCloseable {
     private boolean strike(Fault fault, Node victim) throws InterruptedException {
         MachineClock.until(MachineClock.nanos() + random.nextLong(setup.lease.heartbeat()));
         long[] processes = victim.processes();
+        long lastRun = lastRun(victim); // read first: the judge counts only lines before the fault
         long at = MachineClock.nanos();
-        if (lastRun(victim) < at - Judge.FRESH) {
+        if (lastRun < at - Judge.FRESH) {
             return false;
         }
         mark(at, What.FAULT, victim, fault);

@@ -9,6 +9,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 
 /** Does something to the node whose child runs, sees another take over, mends what was broken; again and again. */
@@ -65,8 +66,9 @@ public final class Drill {
         NodeProcess victim = cluster.awaitCalm(Cluster.START_LIMIT);
         MachineClock.until(
                 MachineClock.nanos() + calm + random.nextLong(cluster.lease().heartbeat()));
-        if (cluster.isAtWork(victim)) {
-            strike(fault, victim);
+        OptionalLong now = cluster.nowIfAtWork(victim);
+        if (now.isPresent()) {
+            strike(fault, victim, now.getAsLong());
             if (successorMeetsPredecessor) {
                 killAllButTheNewest(fault);
             }
@@ -90,8 +92,8 @@ public final class Drill {
         }
     }
 
-    private void strike(Fault fault, NodeProcess victim) throws InterruptedException {
-        long at = cluster.mark(What.FAULT, victim, fault);
+    private void strike(Fault fault, NodeProcess victim, long at) throws InterruptedException {
+        cluster.mark(at, What.FAULT, victim, fault);
         switch (fault) {
             case SIGTERM -> {
                 victim.signal("TERM");
