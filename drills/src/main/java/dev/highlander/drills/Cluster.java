@@ -165,8 +165,10 @@ public final class Cluster implements AutoCloseable {
         Marker marker = new Marker(at, what, node.name(), fault);
         synchronized (markers) {
             markers.add(marker);
+            if (!closed) { // a shutdown hook may be removing the directory
+                marker.appendTo(setup.directory);
+            }
         }
-        marker.appendTo(setup.directory);
         listener.did(marker);
     }
 
@@ -239,7 +241,9 @@ public final class Cluster implements AutoCloseable {
     /** Kills all nodes, frozen ones too; safe to call from a shutdown hook, and more than once. */
     @Override
     public void close() {
-        closed = true;
+        synchronized (markers) {
+            closed = true;
+        }
         nodes().forEach(NodeProcess::close);
         places.forEach(place -> place.wires.forEach(SilentProxy::close));
         watch.close();
