@@ -67,7 +67,7 @@ class DemoIT {
         int status = new Demo(paper, Lease.of(Duration.ofSeconds(1)), List.of(Fault.TERMINATE_BACKEND), true).run();
 
         String[] chapters = told.toString(UTF_8).split("Now the same job and the same faults", -1);
-        assertThat(chapters).hasSize(2);
+        assertThat(chapters).as("%s", told.toString(UTF_8)).hasSize(2);
         assertThat(chapters[0]).contains("<-- TWO AT ONCE");
         assertThat(chapters[1])
                 .doesNotContain("TWO AT ONCE")
@@ -79,27 +79,34 @@ class DemoIT {
     void interrupted_it_leaves_nothing_behind() throws IOException, InterruptedException {
         Process demo = start();
         List<ProcessHandle> started;
+        StringBuilder told = new StringBuilder();
         try (BufferedReader output = demo.inputReader(UTF_8)) {
-            String line = output.readLine();
-            while (line != null && !line.contains("is frozen")) {
-                line = output.readLine();
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                told.append(line).append('\n');
+                if (line.contains("is frozen")) {
+                    break;
+                }
             }
+            assertThat(told.toString()).contains("is frozen");
             started = demo.descendants().toList();
             assertThat(leftBehind())
-                    .as("a directory for logs, one for the server")
+                    .as("a directory for logs, one for the server, after:%n%s", told)
                     .hasSizeGreaterThanOrEqualTo(2);
-            assertThat(started).as("Postgres and three nodes").hasSizeGreaterThanOrEqualTo(4);
+            assertThat(started).as("Postgres and three nodes, after:%n%s", told).hasSizeGreaterThanOrEqualTo(4);
 
-            demo.destroy();
+            demo.toHandle().destroy(); // leaves the output open, unlike Process.destroy
 
-            assertThat(demo.waitFor(120, TimeUnit.SECONDS)).isTrue();
+            assertThat(demo.waitFor(120, TimeUnit.SECONDS)).as("%s", told).isTrue();
+            while (output.ready()) {
+                told.append(output.readLine()).append('\n');
+            }
         } finally {
             demo.destroyForcibly();
         }
         for (ProcessHandle process : started) {
-            assertThat(process.onExit()).succeedsWithin(Duration.ofMinutes(2));
+            assertThat(process.onExit()).as("%s", told).succeedsWithin(Duration.ofMinutes(2));
         }
-        assertThat(leftBehind()).isEmpty();
+        assertThat(leftBehind()).as("%s", told).isEmpty();
     }
 
     /** All but the unpacked binaries of the server, which are kept for the next time. */
