@@ -248,7 +248,8 @@ public final class Drill {
 
     /** Such nodes may also ride out a fault, since the lock or the work does not notice it. */
     private void awaitTakeoverOrNone(long at) throws InterruptedException {
-        long end = at + 6 * cluster.lease().nanos();
+        // Counts from now, because the restart of a server may have used up the time since the fault.
+        long end = MachineClock.nanos() + 6 * cluster.lease().nanos();
         cluster.watch()
                 .await(
                         "somebody takes over, or nobody for long",
@@ -260,8 +261,22 @@ public final class Drill {
         MachineClock.until(MachineClock.nanos() + aftermath);
     }
 
+    /** The judge sees two bodies only if both write. A busy machine may hold one up for the whole aftermath. */
+    private void awaitStepOfEachBody() throws InterruptedException {
+        long now = MachineClock.nanos();
+        Watch watch = cluster.watch();
+        for (NodeProcess node : cluster.nodes()) {
+            Tail tail = watch.of(node.name());
+            watch.await(
+                    node.name() + " takes a step or stops",
+                    TAKEOVER_LIMIT,
+                    () -> tail.running().isEmpty() || tail.lastRun() > now);
+        }
+    }
+
     private void killAllButTheNewest(Fault fault) throws InterruptedException {
         aftermath();
+        awaitStepOfEachBody();
         NodeProcess newest = cluster.newest().orElseThrow();
         for (NodeProcess node : cluster.nodes()) {
             if (node != newest) {
