@@ -64,14 +64,15 @@ class DemoIT {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Paper paper = new Paper(new PrintStream(told, true, UTF_8), false);
 
-        int status = new Demo(paper, Lease.of(Duration.ofSeconds(1)), List.of(Fault.TERMINATE_BACKEND), true).run();
+        // With a shorter lease, a late keep-alive gives the lock by hand two holders before the fault.
+        int status = new Demo(paper, Lease.of(Duration.ofSeconds(3)), List.of(Fault.TERMINATE_BACKEND), true).run();
 
         String[] chapters = told.toString(UTF_8).split("Now the same job and the same faults", -1);
         assertThat(chapters).as("%s", told.toString(UTF_8)).hasSize(2);
         assertThat(chapters[0]).contains("<-- TWO AT ONCE");
         assertThat(chapters[1])
                 .doesNotContain("TWO AT ONCE")
-                .containsPattern("\\| pg_terminate_backend \\| \\d\\.\\d s, until it was killed \\| never \\|");
+                .containsPattern("\\| pg_terminate_backend \\| \\d+\\.\\d s, until it was killed \\| never \\|");
         assertThat(status).isEqualTo(Demo.GOOD);
     }
 

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.drills.NodeArguments.Mode;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Bounds.Mishap;
+import dev.highlander.lock.Lease;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresLocks;
 import java.nio.file.Path;
@@ -37,6 +38,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class DrillIT {
     private static final String URL = "postgres://127.0.0.1/drills";
+
+    /** A hand-written lock whose keep-alive is late by two thirds of this has two holders for good, without a fault. */
+    private static final Lease NAIVE_LEASE = Lease.of(Duration.ofSeconds(3));
 
     /** All but the promotions, which take a standby. */
     private static final Fault[] ALL = {
@@ -158,15 +162,15 @@ class DrillIT {
 
     private Verdict run(String title, Class<?> node, Mode mode, List<Fault> faults) throws InterruptedException {
         Path logs = Drills.logs(node.getSimpleName() + "-" + mode);
+        Lease lease = node == NaiveNode.class ? NAIVE_LEASE : Drills.LEASE;
         Verdict verdict;
         try (PostgresServer server = PostgresServer.start(18);
-                Cluster cluster =
-                        Cluster.start(server, new Cluster.Setup(node, mode, Drills.LEASE, logs), Listener.none())) {
+                Cluster cluster = Cluster.start(server, new Cluster.Setup(node, mode, lease, logs), Listener.none())) {
             Drill drill = node == NaiveNode.class ? Drill.onNaive(cluster, seed) : Drill.on(cluster, seed);
             drill.run(faults);
             verdict = cluster.verdict();
         }
-        System.out.println(Report.of(title + ", lease 1 s, seed " + seed, verdict));
+        System.out.println(Report.of(title + ", lease " + lease.length().toSeconds() + " s, seed " + seed, verdict));
         return verdict;
     }
 
