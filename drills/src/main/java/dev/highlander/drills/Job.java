@@ -23,10 +23,11 @@ public record Job(LineLog log, long period) {
         try {
             while (true) {
                 Thread.sleep(period);
+                long at = MachineClock.nanos(); // before the check: a freeze may come between it and the line
                 if (term != null) {
                     term.ensureHeld();
                 }
-                log.add(Line.Kind.RUN, token);
+                log.add(new Line(at, Line.Kind.RUN, token));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
