@@ -11,7 +11,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -83,12 +84,6 @@ class ServersIT {
         assertThat(ended.status()).as(ended.err()).isEqualTo(status);
     }
 
-    private static int closedPort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         a closed port        | postgres://u:s3cret@127.0.0.1:CLOSED/d       | 69 | UNREACHABLE
@@ -111,12 +106,15 @@ class ServersIT {
     }
 
     private void assertTold(String url, int status, String code) throws Exception {
-        String actual =
-                url.replace("OPEN", Integer.toString(server.port())).replace("CLOSED", Integer.toString(closedPort()));
+        try (Socket closed = new Socket()) { // does not listen, and keeps other servers off its port
+            closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String actual = url.replace("OPEN", Integer.toString(server.port()))
+                    .replace("CLOSED", Integer.toString(closed.getLocalPort()));
 
-        assertTold(run(actual), status, code);
-        if (!code.equals("READ_ONLY")) { // it may look
-            assertTold(status(actual), 69, code);
+            assertTold(run(actual), status, code);
+            if (!code.equals("READ_ONLY")) { // it may look
+                assertTold(status(actual), 69, code);
+            }
         }
     }
 
