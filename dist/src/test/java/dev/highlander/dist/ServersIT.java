@@ -63,9 +63,12 @@ class ServersIT {
         packaged.close();
     }
 
-    private Ended run(String url) throws Exception {
-        return packaged.with("DATABASE_URL", url)
-                .run("run", "--key", "k", "--lease", "2s", "--connect-timeout", "3s", "--", "echo", "up");
+    /** Status 78 comes at once. Other problems use up the timeout, which must outlast a slow first attempt. */
+    private void assertRunIsTold(String url, int status, String code) throws Exception {
+        String timeout = status == 78 ? "120s" : "8s";
+        packaged.with("DATABASE_URL", url);
+
+        assertTold(packaged.run("run", "--key", "k", "--connect-timeout", timeout, "--", "echo", "up"), status, code);
     }
 
     private Ended status(String url) throws Exception {
@@ -111,7 +114,7 @@ class ServersIT {
             String actual = url.replace("OPEN", Integer.toString(server.port()))
                     .replace("CLOSED", Integer.toString(closed.getLocalPort()));
 
-            assertTold(run(actual), status, code);
+            assertRunIsTold(actual, status, code);
             if (!code.equals("READ_ONLY")) { // it may look
                 assertTold(status(actual), 69, code);
             }
@@ -125,7 +128,7 @@ class ServersIT {
             Files.createFile(standby.dataDirectory().resolve("standby.signal"));
             standby.startAgain();
 
-            assertTold(run(standby.libpqUrl("postgres")), 69, "IN_RECOVERY");
+            assertRunIsTold(standby.libpqUrl("postgres"), 69, "IN_RECOVERY");
             assertTold(status(standby.libpqUrl("postgres")), 69, "IN_RECOVERY");
         }
     }
@@ -134,7 +137,7 @@ class ServersIT {
     void a_server_that_is_too_old() throws Exception {
         assumeTrue(PostgresServer.majors().contains(13), "no Postgres 13 for this platform");
         try (PostgresServer old = PostgresServer.start(13)) {
-            assertTold(run(old.libpqUrl("postgres")), 78, "SERVER_TOO_OLD");
+            assertRunIsTold(old.libpqUrl("postgres"), 78, "SERVER_TOO_OLD");
         }
     }
 
@@ -142,7 +145,7 @@ class ServersIT {
     void a_pooler_in_transaction_mode() throws Exception {
         assumeTrue(PgBouncer.isInstalled(), PgBouncer.missing());
         try (PgBouncer pooler = PgBouncer.start(server, "transaction", packaged.directory(), Map.of())) {
-            assertTold(run(pooler.url("postgres")), 78, "POOLER");
+            assertRunIsTold(pooler.url("postgres"), 78, "POOLER");
         }
     }
 
