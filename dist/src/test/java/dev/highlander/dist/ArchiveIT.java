@@ -45,10 +45,10 @@ class ArchiveIT {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** Until the one that the first start makes is there; it makes it in the background. */
+    /** Until the one that the first start makes is there; it makes it in the background, at a low priority. */
     private Path awaitClassArchive() throws Exception {
         return await("the class archive")
-                .atMost(Duration.ofMinutes(2))
+                .atMost(Duration.ofMinutes(5))
                 .until(packaged::classArchives, archives -> !archives.isEmpty())
                 .get(0);
     }
