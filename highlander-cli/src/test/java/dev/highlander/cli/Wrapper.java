@@ -77,15 +77,23 @@ public final class Wrapper implements AutoCloseable {
     }
 
     public String awaitOut(String part) throws InterruptedException {
-        return out.await(part, 1);
+        return awaitLine(out, part, 1);
     }
 
     public void awaitOutCount(String part, int count) throws InterruptedException {
-        out.await(part, count);
+        awaitLine(out, part, count);
     }
 
     public String awaitErr(String part) throws InterruptedException {
-        return err.await(part, 1);
+        return awaitLine(err, part, 1);
+    }
+
+    private String awaitLine(Lines lines, String part, int count) throws InterruptedException {
+        String line = lines.await(part, count).orElse(null);
+        if (line == null) {
+            throw new AssertionError("\"" + part + "\" is not in " + lines.name + " " + count + " times; " + this);
+        }
+        return line;
     }
 
     public List<String> out() {
@@ -221,20 +229,19 @@ public final class Wrapper implements AutoCloseable {
             }
         }
 
-        /** The line that is the {@code count}th with {@code part} in it. */
-        String await(String part, int count) throws InterruptedException {
+        /** The line that is the {@code count}th with {@code part} in it. Empty if it does not come. */
+        Optional<String> await(String part, int count) throws InterruptedException {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
             synchronized (lines) {
                 while (true) {
                     List<String> found =
                             lines.stream().filter(line -> line.contains(part)).toList();
                     if (found.size() >= count) {
-                        return found.get(count - 1);
+                        return Optional.of(found.get(count - 1));
                     }
                     long left = end - System.nanoTime();
                     if (ended || left <= 0) {
-                        throw new AssertionError(
-                                "\"" + part + "\" is not in " + name + " " + count + " times: " + lines);
+                        return Optional.empty();
                     }
                     TimeUnit.NANOSECONDS.timedWait(lines, left);
                 }
