@@ -36,7 +36,7 @@ class ClusterRunTest {
 
     private final List<Wrapper> started = new ArrayList<>();
     private final String cluster = "cli-" + UUID.randomUUID();
-    private final List<Integer> ports = freePorts();
+    private final List<Integer> ports = List.of(FreePorts.take(), FreePorts.take());
 
     @TempDir
     private Path directory;
@@ -44,23 +44,6 @@ class ClusterRunTest {
     @AfterEach
     void killAll() {
         started.forEach(Wrapper::close);
-    }
-
-    private static List<Integer> freePorts() {
-        List<Integer> ports = new ArrayList<>();
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < 2; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-                ports.add(sockets.get(i).getLocalPort());
-            }
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
-        return ports;
     }
 
     private Wrapper run(Map<String, String> environment, int index, String... more) throws IOException {

@@ -111,10 +111,7 @@ class ReadyRunTest {
 
     @Test
     void a_command_runs_when_a_port_is_open() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.take();
         Wrapper run = run("echo up; exec sleep 1000", "--ready-when", "port:127.0.0.1:" + port);
         run.awaitOut("up");
         run.awaitErr(STARTING);

@@ -3,6 +3,7 @@ package dev.highlander.cli.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.cli.FreePorts;
 import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.PostgresServer;
 import java.io.IOException;
@@ -47,15 +48,13 @@ class ListeningGuardTest {
     private InetSocketAddress address;
 
     @BeforeEach
-    void open() throws IOException {
+    void open() {
         database = server.newDatabase();
         takeAnotherAddress();
     }
 
-    private void takeAnotherAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
-        }
+    private void takeAnotherAddress() {
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.take());
     }
 
     @AfterEach
