@@ -147,7 +147,7 @@ class ReadyRunTest {
                 "--ready-when",
                 "line:never",
                 "--ready-timeout",
-                "500ms",
+                "5s",
                 "--grace",
                 "200ms");
         long pid = Long.parseLong(run.awaitOut("up ").substring(3));
@@ -156,7 +156,7 @@ class ReadyRunTest {
         assertThat(ProcessHandle.of(pid).filter(Tree::lives)).isEmpty();
         assertThat(run.err())
                 .last()
-                .isEqualTo("highlander: job: sh was not ready within 500 ms, so it was stopped; the key is released");
+                .isEqualTo("highlander: job: sh was not ready within 5 s, so it was stopped; the key is released");
         assertThat(hasErr(run, RUNNING)).isFalse();
     }
 

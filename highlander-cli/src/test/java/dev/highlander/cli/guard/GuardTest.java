@@ -110,9 +110,11 @@ class GuardTest {
     @Test
     @Tag("thorough")
     void what_a_command_leaves_behind_ends_before_the_key_is_released() throws Exception {
-        Wrapper run =
-                shell("node-a", "(setsid sh -c 'trap \"\" TERM; echo up $$; while :; do sleep 0.1; done' &); exit 4");
+        String daemon = "(setsid sh -c 'trap \"\" TERM; echo up $$; while :; do sleep 0.1; done' &)";
+        Wrapper run = shell("node-a", daemon + "; read go; exit 4");
         String left = run.awaitOut("up ").substring(3);
+
+        run.write("go\n");
 
         assertThat(run.await()).isEqualTo(4);
         assertThat(ProcessHandle.of(Long.parseLong(left)).filter(MarkedProcesses::lives))
