@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 
 /** A {@code highlander} in a JVM of its own, as a black box: what it prints, and how it ends. */
 public final class Wrapper implements AutoCloseable {
@@ -116,6 +117,15 @@ public final class Wrapper implements AutoCloseable {
         if (kill.waitFor() != 0) {
             throw new AssertionError("no process to send SIG" + name + " to");
         }
+    }
+
+    /** Sends SIGSTOP and waits for its effect: all threads run on until one of them takes the signal. Linux only. */
+    public static void freeze(long pid) throws IOException, InterruptedException {
+        signal("STOP", pid);
+        Path status = Path.of("/proc", Long.toString(pid), "status");
+        Awaitility.await()
+                .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .until(() -> Files.readString(status), text -> text.contains("State:\tT"));
     }
 
     /** At once, without another process. */

@@ -78,6 +78,7 @@ class GuardTest {
         Wrapper second = shell("node-b", "grep -qs '^State:.[^ZX]' /proc/" + pid + "/status && echo met; echo done");
         second.awaitErr("standing by");
 
+        Wrapper.freeze(first.pid()); // or it could notice the death of its guard, and stop the command itself
         first.guard().destroyForcibly();
         first.kill();
 

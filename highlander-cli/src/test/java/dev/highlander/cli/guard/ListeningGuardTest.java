@@ -136,7 +136,7 @@ class ListeningGuardTest {
         Tree tree = Tree.await(run).isWhole();
         long guard = run.guard().pid();
 
-        Wrapper.signal("STOP", guard);
+        Wrapper.freeze(guard);
         run.kill();
 
         try (Socket socket = dial()) {
