@@ -149,8 +149,11 @@ class LocalRunTest {
 
         second.awaitOut("up");
         assertThat(first.await()).isEqualTo(143);
-        assertThat(first.err().get(0)).matches("highlander: job: running sh \\(term [0-9]+\\)");
-        assertThat(first.err().subList(1, 3))
+        List<String> told = first.err().stream()
+                .dropWhile(line -> line.contains("standing by")) // if the grant is slow
+                .toList();
+        assertThat(told.get(0)).matches("highlander: job: running sh \\(term [0-9]+\\)");
+        assertThat(told.subList(1, 3))
                 .containsExactly(
                         "highlander: job: stopping sh",
                         "highlander: job: sh ended with status 143 (signal 15); the key is released");

@@ -107,11 +107,14 @@ class LoggingTest {
                 "--key",
                 "job",
                 "--connect-timeout",
-                "3s",
+                "0",
                 "-vv",
                 "true");
 
-        assertThat(run.await()).isEqualTo(69);
+        run.awaitErr("[UNREACHABLE]");
+        run.signal("TERM");
+
+        assertThat(run.await()).isEqualTo(143);
         assertThat(run.err())
                 .anyMatch(line -> line.matches("20\\S+ DEBUG org\\.postgresql\\S+: .*"))
                 .noneMatch(line -> line.matches("(FINE|INFO|WARNING|SEVERE): .*"));
@@ -140,7 +143,10 @@ class LoggingTest {
                 wrapper(Map.of(), "run", "--key", "k", "--local", "--directory", directory.toString(), "--", "true");
 
         assertThat(run.await()).isZero();
-        assertThat(run.err()).hasSize(2).allMatch(line -> line.startsWith("highlander: "));
+        assertThat(run.err())
+                .filteredOn(line -> !line.startsWith("highlander: k: standing by")) // if the grant is slow
+                .hasSize(2)
+                .allMatch(line -> line.startsWith("highlander: "));
     }
 
     @ParameterizedTest

@@ -363,7 +363,7 @@ class EnclosuresTest {
             tree.awaitDeath(since);
         } finally {
             killAll();
-            Awaitility.await().ignoreExceptions().until(() -> {
+            Awaitility.await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> {
                 Files.delete(delegated);
                 return true;
             });
