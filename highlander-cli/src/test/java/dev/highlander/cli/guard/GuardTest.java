@@ -52,7 +52,7 @@ class GuardTest {
     }
 
     private Wrapper tree(String node) throws IOException {
-        return shell(node, Tree.script(directory.resolve("log")));
+        return shell(node, Tree.script());
     }
 
     @Test

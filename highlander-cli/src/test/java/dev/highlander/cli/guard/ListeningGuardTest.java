@@ -15,7 +15,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -38,9 +36,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class ListeningGuardTest {
     private static final int PATIENCE = 120_000;
     private static final byte[] CHALLENGE = "HLlife1\n0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
-
-    @TempDir
-    private Path directory;
 
     private final List<Wrapper> started = new ArrayList<>();
     private final PostgresServer server = PostgresServer.shared(18);
@@ -83,7 +78,7 @@ class ListeningGuardTest {
     }
 
     private Wrapper tree() throws IOException {
-        return run("--", "sh", "-c", Tree.script(directory.resolve("log")));
+        return run("--", "sh", "-c", Tree.script());
     }
 
     private Socket dial() throws IOException {
@@ -232,8 +227,7 @@ class ListeningGuardTest {
     @Test
     @Tag("thorough")
     void when_another_highlander_is_killed_the_next_one_need_not_settle() throws Exception {
-        Wrapper first =
-                run("--lease", "10s", "--node", "node-a", "--", "sh", "-c", Tree.script(directory.resolve("log")));
+        Wrapper first = run("--lease", "10s", "--node", "node-a", "--", "sh", "-c", Tree.script());
         Tree tree = Tree.await(first).isWhole();
         takeAnotherAddress();
         Wrapper second = run("-v", "--lease", "10s", "--node", "node-b", "--", "sh", "-c", tree.meet());

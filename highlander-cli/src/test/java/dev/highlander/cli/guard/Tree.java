@@ -19,7 +19,7 @@ public record Tree(List<ProcessHandle> processes) {
 
     /** Each writes, every few milliseconds, the time to {@code log}. */
     static String script(Path log) {
-        return script("cut -d\\  -f1 /proc/uptime >>" + log + "; sleep 0.01");
+        return script("read -r now idle </proc/uptime; echo $now >>" + log + "; sleep 0.01");
     }
 
     /** They do nothing. */
