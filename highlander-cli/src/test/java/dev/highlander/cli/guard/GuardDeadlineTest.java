@@ -8,19 +8,27 @@ import dev.highlander.embedded.Shutdown;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A command's processes when its key is lost, and nobody may be there to see to it; on a real Postgres. */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 class GuardDeadlineTest {
+    /** Outlasts the pauses of a busy machine: these tests must lose the key only when they cause it. */
+    private static final String LEASE = "10s";
+
     @TempDir
     private Path directory;
 
@@ -37,7 +45,7 @@ class GuardDeadlineTest {
                 "--key",
                 "job",
                 "--lease",
-                "3s",
+                LEASE,
                 "--allow-visible-password",
                 "--postgres",
                 url,
@@ -75,6 +83,8 @@ class GuardDeadlineTest {
 
             Tree.await(second).isWhole();
             assertThat(tree.living()).isEmpty();
+            Path log = directory.resolve("node-b");
+            Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(log) && Files.size(log) > 0);
             List<Double> earlier = stamps("node-a");
             assertThat(earlier.get(earlier.size() - 1))
                     .as("the last sign of the first one's command, and the first one of the second's")
@@ -113,7 +123,7 @@ class GuardDeadlineTest {
                     "--key",
                     "job",
                     "--lease",
-                    "2s",
+                    LEASE,
                     "--on-loss",
                     onLoss,
                     "--allow-visible-password",
@@ -130,13 +140,18 @@ class GuardDeadlineTest {
 
             run.awaitErr("highlander: job: sh is stopped; standing by");
             killAll();
+            run.await(); // reads standard output to its end
             return run.out();
         }
     }
 
     @Test
-    void on_loss_the_command_is_asked_to_end_or_killed_at_once() throws Exception {
+    void on_loss_the_command_is_asked_to_end() throws Exception {
         assertThat(lose("term")).containsExactly("up", "asked");
+    }
+
+    @Test
+    void on_loss_the_command_is_killed_at_once_if_that_is_wanted() throws Exception {
         assertThat(lose("kill")).containsExactly("up");
     }
 

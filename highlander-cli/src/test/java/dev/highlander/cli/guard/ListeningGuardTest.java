@@ -78,7 +78,8 @@ class ListeningGuardTest {
     }
 
     private Wrapper tree() throws IOException {
-        return run("--", "sh", "-c", Tree.script());
+        // A busy machine loses a short lease, and the tree would die before the test has done anything.
+        return run("--lease", "10s", "--", "sh", "-c", Tree.script());
     }
 
     private Socket dial() throws IOException {
