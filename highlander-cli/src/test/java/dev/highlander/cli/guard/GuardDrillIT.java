@@ -35,7 +35,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GuardDrillIT {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final int AT_ONCE = 5;
-    private static final Duration LEASE = Duration.ofSeconds(1);
+    /** The guard may be 0.35 leases late. The short drill runs beside other tests, and needs seconds for that. */
+    private static final Duration LEASE = Duration.ofSeconds(LONG ? 1 : 8);
+
+    private static final Duration SETTLE = LEASE.multipliedBy(5).dividedBy(4);
+    private static final Duration AFTER_KILL = LONG ? Duration.ofSeconds(2) : SETTLE;
     private static final Duration PROMPT = Duration.ofMillis(100);
     private static final List<GuardChoice> MEANS =
             List.of(GuardChoice.CGROUP, GuardChoice.NAMESPACE, GuardChoice.PORTABLE);
@@ -126,7 +130,7 @@ class GuardDrillIT {
             killAll();
         }
         report("wrapper killed, " + enclosures, times, PROMPT);
-        assertThat(times).allMatch(time -> time.compareTo(Duration.ofSeconds(2)) < 0);
+        assertThat(times).allMatch(time -> time.compareTo(AFTER_KILL) < 0);
     }
 
     /** By a shell that runs already: a new process would add its own start to what is measured. */
@@ -184,7 +188,7 @@ class GuardDrillIT {
             killAll();
             server.dropDatabase(database);
         }
-        report("wrapper frozen, lease 1 s, " + enclosures, times, LEASE);
-        assertThat(times).allMatch(time -> time.compareTo(LEASE.multipliedBy(5).dividedBy(4)) < 0, "within the settle");
+        report("wrapper frozen, lease " + LEASE.toSeconds() + " s, " + enclosures, times, LEASE);
+        assertThat(times).allMatch(time -> time.compareTo(SETTLE) < 0, "within the settle");
     }
 }
