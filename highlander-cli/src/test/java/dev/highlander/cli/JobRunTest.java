@@ -17,9 +17,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Commands that end, started on all machines by the same line of cron. */
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 class JobRunTest {
     private final PostgresServer server = PostgresServer.shared(18);
     private final String database = server.newDatabase();
@@ -35,8 +38,7 @@ class JobRunTest {
     }
 
     private Wrapper run(String node, String... more) throws IOException {
-        List<String> args =
-                new ArrayList<>(List.of("run", "--key", "backup", "--lease", "4s", "--ledger", "--node", node));
+        List<String> args = new ArrayList<>(List.of("run", "--key", "backup", "--ledger", "--node", node));
         args.addAll(List.of("--connect-timeout", "2m"));
         args.addAll(Arrays.asList(more));
         Wrapper wrapper = Wrapper.start(Map.of("DATABASE_URL", server.libpqUrl(database)), args.toArray(String[]::new));

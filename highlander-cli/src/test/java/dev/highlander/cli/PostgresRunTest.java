@@ -17,10 +17,13 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** {@code highlander run} as processes, on a real Postgres. */
+@Execution(ExecutionMode.CONCURRENT)
 class PostgresRunTest {
     private static final String UNTIL_TERM = "echo up $$; exec sleep 1000";
     private static final String IGNORES_TERM = "trap '' TERM; echo up $$; while :; do sleep 0.1; done";
@@ -28,6 +31,8 @@ class PostgresRunTest {
     private final List<Wrapper> started = new ArrayList<>();
     private final PostgresServer server = PostgresServer.shared(18);
     private final String database = server.newDatabase();
+    /** Outlasts the pauses of a busy machine. Some tests take a shorter one, to settle sooner. */
+    private String lease = "10s";
 
     @AfterEach
     void killAll() {
@@ -36,7 +41,7 @@ class PostgresRunTest {
     }
 
     private Wrapper wrapper(String url, String node, String... more) throws IOException {
-        List<String> args = new ArrayList<>(List.of("run", "--key", "job", "--lease", "4s", "--node", node));
+        List<String> args = new ArrayList<>(List.of("run", "--key", "job", "--lease", lease, "--node", node));
         args.addAll(Arrays.asList(more));
         Wrapper wrapper = Wrapper.start(Map.of("DATABASE_URL", url), args.toArray(String[]::new));
         started.add(wrapper);
@@ -49,6 +54,7 @@ class PostgresRunTest {
 
     @Test
     void one_of_three_runs_the_command_and_another_takes_over_when_it_stops() throws Exception {
+        lease = "4s";
         Wrapper first = shell("node-a", UNTIL_TERM);
         first.awaitErr("highlander: job: settling for 5 s");
         first.awaitOut("up");
@@ -72,6 +78,7 @@ class PostgresRunTest {
     @Test
     @Tag("thorough")
     void the_exit_status_is_the_commands() throws Exception {
+        lease = "4s";
         Wrapper run = shell("node-a", "exit 3");
 
         assertThat(run.await()).isEqualTo(3);
@@ -97,7 +104,8 @@ class PostgresRunTest {
     @Tag("thorough")
     void an_outage_stops_the_command_and_it_is_back_after_the_outage() throws Exception {
         try (PostgresServer own = PostgresServer.start(18)) {
-            Wrapper run = wrapper(own.url(), "node-a", "--connect-timeout", "5s", "--", "sh", "-c", IGNORES_TERM);
+            // The timeout passes before the second start, and must not end the run.
+            Wrapper run = wrapper(own.url(), "node-a", "--connect-timeout", "15s", "--", "sh", "-c", IGNORES_TERM);
             long first = Long.parseLong(run.awaitOut("up ").substring(3));
             ProcessHandle child = ProcessHandle.of(first).orElseThrow();
 
@@ -148,6 +156,7 @@ class PostgresRunTest {
     @Test
     @Tag("thorough")
     void without_a_connect_timeout_a_refusal_is_told_once_and_contending_goes_on() throws Exception {
+        lease = "1m"; // a slow attempt must not time out, which would add a line
         Wrapper run = refused(wrongPassword(), "0");
 
         assertThat(run.awaitErr("[AUTHENTICATION]")).contains("Check user and password");
@@ -161,7 +170,8 @@ class PostgresRunTest {
     @Test
     @Tag("thorough")
     void a_server_that_is_not_there_ends_it_with_status69_after_the_connect_timeout() throws Exception {
-        Wrapper run = refused("postgres://127.0.0.1:1/x", "3s");
+        lease = "1m"; // a slow attempt must not time out, which would add a line
+        Wrapper run = refused("postgres://127.0.0.1:1/x", "15s");
 
         assertThat(run.await()).isEqualTo(69);
 
@@ -170,13 +180,14 @@ class PostgresRunTest {
         assertThat(run.err().get(0)).contains("can't be reached", "[UNREACHABLE]");
         assertThat(run.err().get(1))
                 .isEqualTo(
-                        "highlander: job: gave up, since the lock service could not be used within 3 s [UNREACHABLE]."
+                        "highlander: job: gave up, since the lock service could not be used within 15 s [UNREACHABLE]."
                                 + " Put that right, or give --connect-timeout more time, or 0 to try for ever.");
     }
 
     @Test
     @Tag("thorough")
     void a_server_that_says_nothing_ends_it_with_status69_too() throws Exception {
+        lease = "4s";
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Wrapper run = refused("postgres://127.0.0.1:" + silent.getLocalPort() + "/x", "500ms");
 
@@ -200,14 +211,14 @@ class PostgresRunTest {
                 "--key",
                 "x",
                 "--lease",
-                "2s",
+                "4s",
                 "--",
                 "echo",
                 "up");
         started.add(other);
 
         assertThat(other.awaitErr("[LEASE_DIFFERS]"))
-                .startsWith("highlander: x: Another node in this namespace has a lease of 4 s, and this one of 2 s");
+                .startsWith("highlander: x: Another node in this namespace has a lease of 10 s, and this one of 4 s");
         assertThat(other.out()).isEmpty();
     }
 
@@ -324,6 +335,7 @@ class PostgresRunTest {
     @Test
     @Tag("thorough")
     void schema_prints_statements_that_make_the_ledger_and_may_be_executed_again() throws Exception {
+        lease = "4s";
         Wrapper schema = command("", "schema", "--lease", "4s", "--grant-to", "postgres");
         assertThat(schema.await()).isZero();
         try (Connection admin = server.connect(database);
