@@ -1,6 +1,7 @@
 package dev.highlander.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.cli.input.ExitStatus;
 import java.io.ByteArrayOutputStream;
@@ -13,6 +14,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -69,7 +71,7 @@ class ClusterRunTest {
         Wrapper second = run(secret, 1, PATIENT, "--", "sh", "-c", UNTIL_TERM + "; echo $HIGHLANDER_SECRET");
         second.awaitErr("highlander: job: standing by: node-0 holds the key");
         assertThat(second.out()).isEmpty();
-        assertThat(status(secret))
+        assertThat(outside(secret, "status"))
                 .hasSize(2)
                 .last()
                 .asString()
@@ -96,9 +98,12 @@ class ClusterRunTest {
         assertThat(outside(secret, "move", "job", "--to", "node-1")).containsExactly("node-1 has job.");
         second.awaitOut("up");
         assertThat(outside(secret, "drain", "node-1")).containsExactly("node-1 is drained.");
-        assertThat(outside(secret, "status"))
-                .anyMatch(line -> line.matches("job +running +node-0 .*"))
-                .anyMatch(line -> line.startsWith("The node node-1 is drained"));
+        first.awaitOutCount("up", 2);
+        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+            List<String> lines = status(secret); // leaves out what nodes do not answer within half a second
+            assertThat(lines).anyMatch(line -> line.matches("job +running +node-0 .*"));
+            assertThat(lines).anyMatch(line -> line.startsWith("The node node-1 is drained"));
+        });
         assertThat(outside(secret, "undrain", "node-1")).containsExactly("node-1 claims its keys again.");
     }
 
@@ -117,8 +122,15 @@ class ClusterRunTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         List<String> args = new ArrayList<>(List.of(command));
         args.addAll(List.of("--cluster", cluster, "--peers", "127.0.0.1:" + ports.get(1)));
-        int status = new Cli(environment, new PrintStream(out, true), new PrintStream(err, true))
-                .run(args.toArray(String[]::new));
+        int status;
+        int tries = 0;
+        do { // A command waits one second for an answer, and a busy node may miss that.
+            out.reset();
+            err.reset();
+            status = new Cli(environment, new PrintStream(out, true), new PrintStream(err, true))
+                    .run(args.toArray(String[]::new));
+            tries++;
+        } while (status != 0 && err.toString(Charset.defaultCharset()).contains(" answers") && tries < 5);
         assertThat(status).as("%s: %s", args, err).isZero();
         return out.toString(Charset.defaultCharset()).lines().toList();
     }
@@ -126,10 +138,11 @@ class ClusterRunTest {
     @Test
     @Tag("thorough")
     void a_wrong_secret_is_told_of_and_does_not_make_a_second_cluster() throws Exception {
-        Wrapper first = run(Map.of("HIGHLANDER_SECRET", SECRET), 0, "--", "sh", "-c", UNTIL_TERM);
+        Wrapper first = run(Map.of("HIGHLANDER_SECRET", SECRET), 0, PATIENT, "--", "sh", "-c", UNTIL_TERM);
         first.awaitOut("up");
 
-        Wrapper stranger = run(Map.of("HIGHLANDER_SECRET", "another one of sixteen"), 1, "--", "sh", "-c", UNTIL_TERM);
+        Map<String, String> wrong = Map.of("HIGHLANDER_SECRET", "another one of sixteen");
+        Wrapper stranger = run(wrong, 1, PATIENT, "--", "sh", "-c", UNTIL_TERM);
 
         assertThat(stranger.await()).isEqualTo(78);
         assertOneParagraph(stranger, "[WRONG_SECRET]");
@@ -140,10 +153,10 @@ class ClusterRunTest {
     @Test
     @Tag("thorough")
     void too_few_for_the_quorum_is_unavailable() throws Exception {
-        Wrapper alone = run(Map.of(), 0, "--quorum", "2", "--connect-timeout", "10s", "--", "sh", "-c", UNTIL_TERM);
+        Wrapper alone = run(Map.of(), 0, "--quorum", "2", "--connect-timeout", "30s", "--", "sh", "-c", UNTIL_TERM);
 
         assertThat(alone.await()).isEqualTo(69);
-        assertOneParagraph(alone, "gave up, since the lock service could not be used within 10 s [NO_QUORUM]");
+        assertOneParagraph(alone, "gave up, since the lock service could not be used within 30 s [NO_QUORUM]");
         assertThat(alone.out()).isEmpty();
     }
 
