@@ -236,6 +236,7 @@ class LocalRunTest {
     }
 
     @ParameterizedTest
+    @Tag("thorough")
     @CsvSource(delimiter = '|', textBlock = """
             exit 0         | 0   | sh ended with status 0; the key is released
             exit 3         | 3   | sh ended with status 3; the key is released

@@ -18,6 +18,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.info.Info;
@@ -82,7 +83,9 @@ class ActuatorTest {
         });
     }
 
+    /** Each request waits five seconds for answers of other instances. */
     @Test
+    @Tag("thorough")
     void a_paused_key_says_so_until_it_is_resumed() {
         boot().run(context -> {
             awaitRunning(context, "here");
@@ -102,6 +105,14 @@ class ActuatorTest {
             assertThat(endpoint.request("resume", "here", null).outcome()).isEqualTo("DONE");
             awaitRunning(context, "here");
             assertThat(details(context)).doesNotContainKey("standstills");
+        });
+    }
+
+    @Test
+    void an_invalid_request_is_refused() {
+        boot().run(context -> {
+            HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);
+
             assertThatThrownBy(() -> endpoint.request("move", "here", null))
                     .isInstanceOf(InvalidEndpointRequestException.class);
             assertThatThrownBy(() -> endpoint.request("halt", "here", null))
