@@ -23,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,18 @@ final class TermDataSourceTest {
     @AfterEach
     void closeAll() {
         nodes.close();
+    }
+
+    /**
+     * The server goes on with the statement of an aborted connection. Its snapshot would block a later test that builds an
+     * index concurrently on the shared server.
+     */
+    @AfterAll
+    static void endStatements() throws SQLException {
+        try (Nodes admin = new Nodes()) {
+            admin.execute("select pg_terminate_backend(pid) from pg_stat_activity"
+                    + " where query like 'select pg_sleep(3600) as %'");
+        }
     }
 
     private Object next() throws InterruptedException {
