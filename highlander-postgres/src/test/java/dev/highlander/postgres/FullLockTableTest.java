@@ -18,8 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Somebody else fills the server's table of locks, as a dump of thousands of tables does: what runs goes on. */
+@Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class FullLockTableTest {
     private PostgresServer small;
@@ -70,7 +73,7 @@ final class FullLockTableTest {
     @Test
     void a_node_that_stands_by_for_other_keys_keeps_the_one_that_it_runs() throws Exception {
         statement.execute("select pg_advisory_lock(i) from generate_series(1, 20) i");
-        PostgresLocks locks = nodes.open("a");
+        PostgresLocks locks = nodes.openSteady("a");
         nodes.start(locks, Key.of("relay"));
         Running relay = nodes.awaitStart();
         for (int i = 1; i <= 20; i++) {
@@ -98,7 +101,7 @@ final class FullLockTableTest {
 
     @Test
     void a_node_that_gives_a_key_back_keeps_the_others() throws Exception {
-        PostgresLocks locks = nodes.open("a");
+        PostgresLocks locks = nodes.openSteady("a");
         Singleton another = nodes.start(locks, Key.of("another"));
         nodes.awaitStart();
         nodes.start(locks, Key.of("relay"));
@@ -115,7 +118,7 @@ final class FullLockTableTest {
 
     @Test
     void a_node_that_finds_one_place_keeps_what_it_has_and_starts_the_next_key_when_there_is_room() throws Exception {
-        PostgresLocks locks = nodes.open("a");
+        PostgresLocks locks = nodes.openSteady("a");
         nodes.start(locks, Key.of("relay"));
         Running relay = nodes.awaitStart();
         fill();
@@ -134,7 +137,7 @@ final class FullLockTableTest {
 
     @Test
     void a_node_that_is_asked_who_runs_a_key_keeps_it() throws Exception {
-        PostgresLocks locks = nodes.open("a");
+        PostgresLocks locks = nodes.openSteady("a");
         nodes.start(locks, Key.of("relay"));
         Running relay = nodes.awaitStart();
         fill();

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Singleton;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Nodes.Running;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -17,9 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Somebody locks the ledger, as VACUUM FULL does that waits for a dump: what runs goes on. */
 final class LockedLedgerTest {
-    /** Time enough for checks between the tries to do what can't be done. */
-    private static final Lease LONGER = Lease.of(Duration.ofSeconds(4));
-
     private final Nodes nodes = new Nodes();
 
     @AfterEach
@@ -28,7 +23,7 @@ final class LockedLedgerTest {
     }
 
     private PostgresLocks open(String node) {
-        return nodes.open(nodes.builder(node).lease(LONGER).ledger("public"));
+        return nodes.open(nodes.builder(node).lease(Nodes.STEADY_LEASE).ledger("public"));
     }
 
     @Test

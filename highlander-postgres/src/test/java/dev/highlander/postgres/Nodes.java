@@ -32,8 +32,10 @@ import java.util.function.Predicate;
 final class Nodes implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(2);
     static final Lease LEASE = Lease.of(Duration.ofSeconds(2));
-    /** For tests that run side by side, which leaves time for a lease that no busy machine ends. */
+    /** For tests that run side by side, and so have time for a longer settle. */
     static final Lease LONG_LEASE = Lease.of(Duration.ofSeconds(4));
+    /** For tests that fail if a session ends. A reply may take 2.4 s, and a settle takes 10 s. */
+    static final Lease STEADY_LEASE = Lease.of(Duration.ofSeconds(8));
 
     final PostgresServer server;
     final Namespace namespace = new Namespace("test-" + UUID.randomUUID());
@@ -83,6 +85,10 @@ final class Nodes implements AutoCloseable {
 
     PostgresLocks open(String node) {
         return open(builder(node));
+    }
+
+    PostgresLocks openSteady(String node) {
+        return open(builder(node).lease(STEADY_LEASE));
     }
 
     Singleton start(PostgresLocks on, Key key) {

@@ -7,6 +7,7 @@ import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Nodes.Running;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,13 +31,16 @@ final class NotificationQueueTest {
     private PostgresLocks locks;
 
     @BeforeEach
-    void open() throws Exception {
+    void open() {
         server = PostgresServer.builder()
                 .major(18)
                 .setting("max_notify_queue_pages", "64")
                 .start();
         nodes = new Nodes(server);
-        locks = nodes.open("a");
+    }
+
+    private void startRelayAndListener(Lease lease) throws Exception {
+        locks = nodes.open(nodes.builder("a").lease(lease));
         nodes.start(locks, Key.of("relay"));
         relay = nodes.awaitStart();
         somebody = server.connect("postgres");
@@ -47,7 +51,9 @@ final class NotificationQueueTest {
 
     @AfterEach
     void close() throws SQLException {
-        somebody.close();
+        if (somebody != null) {
+            somebody.close();
+        }
         nodes.close();
         server.close();
     }
@@ -74,6 +80,7 @@ final class NotificationQueueTest {
     @Test
     @Tag("thorough")
     void a_warning_that_it_is_half_full_is_none_about_the_key_that_is_started() throws Exception {
+        startRelayAndListener(Nodes.STEADY_LEASE);
         fill(0.55);
         int before = logged("NOTIFY queue is");
 
@@ -90,6 +97,7 @@ final class NotificationQueueTest {
 
     @Test
     void when_it_is_full_nothing_starts_until_there_is_room() throws Exception {
+        startRelayAndListener(Nodes.LEASE);
         try {
             fill(2);
         } catch (SQLException e) {

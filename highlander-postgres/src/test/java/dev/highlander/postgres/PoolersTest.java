@@ -209,7 +209,7 @@ final class PoolersTest {
                     return nodes.server.connect("postgres");
                 })
                 .namespace(nodes.namespace)
-                .lease(Nodes.LEASE)));
+                .lease(Nodes.STEADY_LEASE)));
 
         assertThat(made).hasValue(1);
     }

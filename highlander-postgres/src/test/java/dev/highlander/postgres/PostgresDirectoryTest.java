@@ -74,7 +74,9 @@ final class PostgresDirectoryTest {
         try (SilentProxy proxy = new SilentProxy(nodes.server.port())) {
             String url = "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?"
                     + nodes.server.url().replaceFirst(".*\\?", "");
-            nodes.start(nodes.open(nodes.builder("frozen").url(url).ledger()), Key.of("relay"));
+            // The server ends the silent session after 1.1 leases, and the directory must be read before.
+            PostgresLocks.Builder frozen = nodes.builder("frozen").url(url).ledger();
+            nodes.start(nodes.open(frozen.lease(Nodes.STEADY_LEASE)), Key.of("relay"));
             Running running = nodes.awaitStart();
             long token = running.term().token();
             proxy.fallSilent();

@@ -121,7 +121,7 @@ final class PostgresLedgerTest {
     @Tag("thorough")
     void and_no_longer() throws Exception {
         openLongAgo();
-        Claims first = claim(open("lost after short", SHORT), KEY);
+        Claims first = claim(open("lost after short", Nodes.STEADY_LEASE), KEY);
         first.awaitStartable();
         nodes.terminate("lost after short");
         first.end();
@@ -221,7 +221,7 @@ final class PostgresLedgerTest {
         nodes.execute(
                 "update " + table.sql() + " set ended = null, how = null where key = 'forgotten' and token = 150");
 
-        PostgresLocks node = open("node", SHORT);
+        PostgresLocks node = open("node", LONG);
         Claims first = claim(node, KEY);
         first.awaitStartable();
         first.end();

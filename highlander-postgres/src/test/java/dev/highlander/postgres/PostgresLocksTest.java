@@ -343,7 +343,7 @@ final class PostgresLocksTest {
     @Test
     @Tag("thorough")
     void who_waits_for_a_second_answer_while_told_the_first_gets_both() throws Exception {
-        PostgresLocks locks = nodes.open("asked-twice");
+        PostgresLocks locks = nodes.openSteady("asked-twice");
         CompletableFuture<Void> both = new CompletableFuture<>();
         locks.claim(KEY, new Nobody() {
             @Override

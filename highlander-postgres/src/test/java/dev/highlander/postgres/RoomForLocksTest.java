@@ -58,9 +58,9 @@ final class RoomForLocksTest {
                         .setting("max_connections", "20")
                         .start();
                 Nodes nodes = new Nodes(small)) {
-            Keeper before = new Keeper(nodes.open("first"));
+            Keeper before = new Keeper(nodes.openSteady("first"));
             before.awaitAll();
-            PostgresLocks second = nodes.open("second");
+            PostgresLocks second = nodes.openSteady("second");
             Nodes.awaitReady(second);
             Keeper after = new Keeper(second);
 

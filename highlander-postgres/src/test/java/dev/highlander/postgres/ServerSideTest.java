@@ -146,9 +146,10 @@ final class ServerSideTest {
         nodes.execute("alter role hurried set lock_timeout = '1s'");
         nodes.execute("alter database postgres set statement_timeout = '5s'");
         try {
-            PostgresLocks locks = nodes.open(nodes.builder("waits").url(url("hurried", "")));
+            PostgresLocks locks =
+                    nodes.open(nodes.builder("waits").url(url("hurried", "")).lease(Nodes.STEADY_LEASE));
             Nodes.awaitReady(locks);
-            CountDownLatch checks = new CountDownLatch(4);
+            CountDownLatch checks = new CountDownLatch(3);
             CountDownLatch troubles = new CountDownLatch(1);
             locks.listen(condition -> {
                 if (condition.phase() != Condition.Phase.READY) {

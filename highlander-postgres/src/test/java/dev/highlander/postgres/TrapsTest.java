@@ -130,7 +130,7 @@ final class TrapsTest {
                 Nodes some = new Nodes(small);
                 Connection other = small.connect("postgres");
                 Statement statement = other.createStatement()) {
-            PostgresLocks locks = some.open("trap-full");
+            PostgresLocks locks = some.openSteady("trap-full");
             Nodes.awaitReady(locks);
 
             Keeper keeper = new Keeper();
@@ -166,7 +166,8 @@ final class TrapsTest {
                 Connection other = small.connect("postgres");
                 Statement statement = other.createStatement()) {
             Keeper keeper = new Keeper();
-            List<PostgresLocks> three = List.of(some.open("one"), some.open("two"), some.open("three"));
+            List<PostgresLocks> three =
+                    List.of(some.openSteady("one"), some.openSteady("two"), some.openSteady("three"));
             for (PostgresLocks locks : three) {
                 Nodes.awaitReady(locks);
             }
@@ -209,7 +210,7 @@ final class TrapsTest {
                 Connection other = small.connect("postgres");
                 Statement statement = other.createStatement()) {
             statement.execute("select pg_advisory_lock(i) from generate_series(1, 140) i");
-            PostgresLocks locks = some.open("late");
+            PostgresLocks locks = some.openSteady("late");
             Nodes.awaitReady(locks);
             Keeper keeper = new Keeper();
             for (int i = 0; i < 100; i++) {
