@@ -64,25 +64,22 @@ final class OperationsTest {
                 "x".repeat(Namespace.MAX_BYTES));
     }
 
-    /** One after the other, because the lease is short. */
     @ParameterizedTest
     @Tag("thorough")
     @MethodSource("names")
-    @Execution(ExecutionMode.SAME_THREAD)
     void a_namespace_and_a_key_of_any_characters_are_claimed_heard_of_and_found(String name) throws Exception {
         Namespace namespace = new Namespace(name);
         Key key = Key.of(name);
-        Lease lease = Lease.of(Duration.ofMillis(500));
+        Lease lease = Nodes.STEADY_LEASE;
         Singleton first = nodes.start(
                 nodes.open(nodes.builder("a '\"\\ ?").namespace(namespace).lease(lease)), key);
         nodes.awaitStart();
         nodes.start(nodes.open(nodes.builder("b '\"\\ ?").namespace(namespace).lease(lease)), key);
-        await().atMost(Nodes.PATIENCE)
-                .until(() -> read(nodes.server.url(), namespace).stream()
-                        .anyMatch(status -> status.waiting().equals(List.of("b '\"\\ ?"))));
-        assertThat(read(nodes.server.url(), namespace))
-                .singleElement()
-                .satisfies(status -> assertThat(status.key()).isEqualTo(key));
+        await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
+            List<KeyStatus> seen = read(nodes.server.url(), namespace);
+            assertThat(seen).extracting(KeyStatus::key).containsExactly(key);
+            assertThat(seen.get(0).waiting()).containsExactly("b '\"\\ ?");
+        });
 
         first.close();
 
