@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Nodes.Running;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,12 @@ final class PostgresDirectoryTest {
         return PostgresDirectory.read(DatabaseUrl.parse(nodes.server.url()), nodes.namespace, PATIENCE);
     }
 
+    /** Returns the status that matched, because the next reading may differ. */
+    private KeyStatus awaitOnly(Predicate<KeyStatus> wanted) {
+        Predicate<List<KeyStatus>> matches = all -> all.size() == 1 && wanted.test(all.get(0));
+        return await().atMost(Nodes.PATIENCE).until(this::read, matches).get(0);
+    }
+
     @Test
     void shows_the_holder_with_its_token_and_those_who_wait() throws Exception {
         nodes.start(nodes.open("holder"), Key.of("a relay, of sorts"));
@@ -37,9 +45,7 @@ final class PostgresDirectoryTest {
         nodes.start(nodes.open("second"), Key.of("a relay, of sorts"));
         nodes.start(nodes.open("third"), Key.of("a relay, of sorts"));
 
-        await().atMost(Nodes.PATIENCE)
-                .until(() -> read().size() == 1 && read().get(0).waiting().equals(List.of("second", "third")));
-        KeyStatus status = read().get(0);
+        KeyStatus status = awaitOnly(only -> only.waiting().equals(List.of("second", "third")));
         assertThat(status.key()).isEqualTo(Key.of("a relay, of sorts"));
         assertThat(status.state()).isEqualTo(KeyStatus.State.RUNNING);
         Holder holder = status.holder().orElseThrow();
@@ -95,12 +101,12 @@ final class PostgresDirectoryTest {
     @Test
     @Tag("thorough")
     void a_holder_that_settles_holds_and_does_not_run() throws Exception {
-        nodes.start(nodes.open("settling"), Key.of("relay"));
+        nodes.start(nodes.open(nodes.builder("settling").lease(Lease.of(Nodes.PATIENCE))), Key.of("relay"));
 
-        await().atMost(Nodes.PATIENCE)
-                .until(() -> !read().isEmpty() && read().get(0).state() == KeyStatus.State.HELD);
+        KeyStatus status = awaitOnly(only -> only.state() == KeyStatus.State.HELD);
 
-        nodes.awaitStart();
+        assertThat(status.holder().orElseThrow().node()).isEqualTo("settling");
+        assertThat(nodes.nobodyElseStarted()).isTrue();
     }
 
     @Test
@@ -112,9 +118,8 @@ final class PostgresDirectoryTest {
             statement.execute("select pg_advisory_lock(" + number + ")");
             nodes.start(nodes.open("waiting"), Key.of("relay"));
 
-            await().atMost(Nodes.PATIENCE).until(() -> read().size() == 1);
+            KeyStatus status = awaitOnly(only -> true);
 
-            KeyStatus status = read().get(0);
             assertThat(status.state()).isEqualTo(KeyStatus.State.WANTED);
             assertThat(status.holder()).isEmpty();
             assertThat(status.waiting()).containsExactly("waiting");
