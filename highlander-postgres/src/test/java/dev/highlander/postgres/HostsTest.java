@@ -144,7 +144,7 @@ final class HostsTest {
     @Tag("thorough")
     void synchronous_heartbeats_are_refused_where_the_server_waits_for_no_standby() throws Exception {
         Condition.Problem problem =
-                Nodes.awaitProblem(nodes.open(nodes.builder("a").synchronousHeartbeats()));
+                Nodes.awaitRefusal(nodes.open(nodes.builder("a").synchronousHeartbeats()));
 
         assertThat(problem.code()).isEqualTo("NOT_SYNCHRONOUS");
         assertThat(problem.remedy()).contains("synchronous_standby_names");

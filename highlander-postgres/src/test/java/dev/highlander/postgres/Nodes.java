@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /** Some nodes in this JVM, on a real server and in a namespace of their own, and children that tell when they run. */
@@ -144,6 +145,8 @@ final class Nodes implements AutoCloseable {
         try {
             Condition now = on.condition();
             return wanted.test(now) ? now : seen.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new AssertionError("Node " + on.node().name() + " is still in the condition " + on.condition(), e);
         } finally {
             subscription.close();
         }

@@ -166,7 +166,7 @@ final class PoolLogInTest {
                     PostgresLocks locks = nodes.open(PostgresLocks.builder()
                             .dataSource(pool)
                             .namespace(nodes.namespace)
-                            .lease(Nodes.LONG_LEASE));
+                            .lease(mode.equals("session") ? Nodes.LONG_LEASE : Nodes.STEADY_LEASE));
                     if (mode.equals("session")) {
                         nodes.start(locks, Key.of("relay"));
                         assertThat(nodes.awaitStart().term().isHeld()).isTrue();

@@ -67,7 +67,9 @@ final class PoolersTest {
     }
 
     private Problem problemOf(String url) throws Exception {
-        return Nodes.awaitRefusal(nodes.open(nodes.builder("refused").url(url)));
+        // With a short lease, a slow second connection is a refusal too: POOLER_UNPROVEN.
+        PostgresLocks.Builder builder = nodes.builder("refused").url(url);
+        return Nodes.awaitRefusal(nodes.open(builder.lease(Nodes.STEADY_LEASE)));
     }
 
     /** Forty settles would take longer than a test may: each clean release is heard, through the pooler. */

@@ -285,7 +285,7 @@ final class PostgresLedgerTest {
     // Who is let in.
 
     private String refusalOf(PostgresLocks.Builder builder) throws Exception {
-        return Nodes.awaitProblem(nodes.open(builder)).code();
+        return Nodes.awaitRefusal(nodes.open(builder)).code();
     }
 
     @Test
@@ -307,7 +307,7 @@ final class PostgresLedgerTest {
         PostgresLocks without = nodes.open("table-free");
         Nodes.awaitReady(without);
         PostgresLocks keeps = open("keeps", Nodes.LEASE);
-        assertThat(Nodes.awaitProblem(keeps).code()).isEqualTo("LEDGER_NOT_KEPT");
+        assertThat(Nodes.awaitRefusal(keeps).code()).isEqualTo("LEDGER_NOT_KEPT");
         assertThat(nodes.ask("select to_regclass('" + table.sql() + "')")).isNull();
 
         without.close();
@@ -331,7 +331,7 @@ final class PostgresLedgerTest {
         Nodes.awaitReady(open("short", SHORT));
         Nodes.awaitReady(open("long", LONG));
 
-        assertThat(Nodes.awaitProblem(open("longer", Lease.of(Duration.ofMinutes(21)))))
+        assertThat(Nodes.awaitRefusal(open("longer", Lease.of(Duration.ofMinutes(21)))))
                 .hasToString("This node has a lease of 1260 s; the ledger " + table
                         + " is for leases of at most 1200 s. Give this node a lease of at most that; or raise it first, with what"
                         + " \"highlander schema --lease 1260000ms\" prints. [LEASE_ABOVE_CEILING]");
@@ -360,7 +360,7 @@ final class PostgresLedgerTest {
                 .lease(SHORT)
                 .ledger();
         PostgresLocks least = nodes.open(builder);
-        assertThat(Nodes.awaitProblem(least).toString())
+        assertThat(Nodes.awaitRefusal(least).toString())
                 .contains(table.name(), "highlander schema", "--grant-to " + role, "[LEDGER_MISSING]");
 
         List<String> statements = PostgresLedger.schema(nodes.namespace, "public", SHORT, List.of(role));
@@ -406,7 +406,7 @@ final class PostgresLedgerTest {
         assertThat(refusalOf(nodes.builder("unlogged").lease(SHORT).ledger())).isEqualTo("LEDGER_UNFIT");
         nodes.execute("alter table " + table.sql() + " set logged");
         nodes.execute("alter table " + table.sql() + " rename reason to motive");
-        assertThat(Nodes.awaitProblem(
+        assertThat(Nodes.awaitRefusal(
                                 nodes.open(nodes.builder("version").lease(SHORT).ledger()))
                         .toString())
                 .contains("it lacks the column reason text", "it has a column motive text", "[LEDGER_UNFIT]");
@@ -423,7 +423,7 @@ final class PostgresLedgerTest {
         nodes.execute("truncate " + table.sql());
         claim(node, KEY);
 
-        assertThat(Nodes.awaitProblem(node).code()).isEqualTo("LEDGER_EMPTIED");
+        assertThat(Nodes.awaitRefusal(node).code()).isEqualTo("LEDGER_EMPTIED");
     }
 
     @Test

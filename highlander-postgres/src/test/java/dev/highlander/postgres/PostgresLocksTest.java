@@ -291,14 +291,13 @@ final class PostgresLocksTest {
     @Test
     @Tag("thorough")
     void a_node_with_another_lease_is_refused_until_the_others_are_gone() throws Exception {
-        PostgresLocks first = nodes.open("d13-first");
+        PostgresLocks first = nodes.openSteady("d13-first");
         Nodes.awaitReady(first);
         PostgresLocks odd = nodes.open(nodes.builder("d13-odd").lease(Lease.of(Duration.ofMillis(700))));
 
-        Condition.Problem problem = Nodes.awaitProblem(odd);
+        Condition.Problem problem = Nodes.awaitRefusal(odd);
         assertThat(problem.code()).isEqualTo("LEASE_DIFFERS");
-        assertThat(problem.what()).contains("2 s").contains("700 ms");
-        assertThat(odd.condition().phase()).isEqualTo(Condition.Phase.REFUSED);
+        assertThat(problem.what()).contains("8 s").contains("700 ms");
 
         first.close();
         Nodes.awaitReady(odd);

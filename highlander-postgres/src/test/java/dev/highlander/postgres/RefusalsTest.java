@@ -29,7 +29,7 @@ final class RefusalsTest {
     }
 
     private Problem problemOf(String url) throws Exception {
-        return Nodes.awaitProblem(nodes.open(nodes.builder("refused").url(url)));
+        return Nodes.awaitRefusal(nodes.open(nodes.builder("refused").url(url)));
     }
 
     @Test
@@ -44,7 +44,7 @@ final class RefusalsTest {
 
     @Test
     void an_unknown_database() throws Exception {
-        assertThat(Nodes.awaitProblem(nodes.open(nodes.builder("refused").url(nodes.server.url("nowhere"))))
+        assertThat(Nodes.awaitRefusal(nodes.open(nodes.builder("refused").url(nodes.server.url("nowhere"))))
                         .code())
                 .isEqualTo("NO_DATABASE");
     }
@@ -75,8 +75,7 @@ final class RefusalsTest {
 
         PostgresLocks locks = nodes.open(nodes.builder("refused").url(url("reader", "x", "postgres")));
 
-        assertThat(Nodes.awaitProblem(locks).code()).isEqualTo("READ_ONLY");
-        assertThat(locks.condition().phase()).isEqualTo(Condition.Phase.REFUSED);
+        assertThat(Nodes.awaitRefusal(locks).code()).isEqualTo("READ_ONLY");
     }
 
     @Test
@@ -100,7 +99,7 @@ final class RefusalsTest {
             Files.createFile(server.dataDirectory().resolve("standby.signal"));
             server.startAgain();
 
-            assertThat(Nodes.awaitProblem(some.open("a")).code()).isEqualTo("IN_RECOVERY");
+            assertThat(Nodes.awaitRefusal(some.open("a")).code()).isEqualTo("IN_RECOVERY");
         }
     }
 
@@ -123,7 +122,7 @@ final class RefusalsTest {
                 locks.claim(Key.of("key-" + i), new Nobody());
             }
 
-            Problem problem = Nodes.awaitProblem(locks);
+            Problem problem = Nodes.awaitRefusal(locks);
 
             assertThat(problem.code()).isEqualTo("LOCK_TABLE_FULL");
             assertThat(problem.remedy()).contains("max_locks_per_transaction");

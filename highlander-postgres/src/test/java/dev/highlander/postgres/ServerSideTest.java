@@ -77,7 +77,7 @@ final class ServerSideTest {
     }
 
     private Problem problemOf(String url) throws Exception {
-        return Nodes.awaitProblem(nodes.open(nodes.builder("refused").url(url)));
+        return Nodes.awaitRefusal(nodes.open(nodes.builder("refused").url(url)));
     }
 
     @Test
@@ -128,7 +128,7 @@ final class ServerSideTest {
             taken.add(DriverManager.getConnection(url("many", "")));
         }
         PostgresLocks locks = nodes.open(nodes.builder("late").url(url("many", "")));
-        assertThat(Nodes.awaitProblem(locks).code()).isEqualTo("TOO_MANY_CONNECTIONS");
+        assertThat(Nodes.awaitRefusal(locks).code()).isEqualTo("TOO_MANY_CONNECTIONS");
 
         for (Connection each : taken) {
             each.close();

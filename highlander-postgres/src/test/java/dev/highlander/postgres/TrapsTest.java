@@ -111,7 +111,7 @@ final class TrapsTest {
                     locks.claim(Key.of("key-" + i), new Nobody());
                 }
 
-                assertThat(Nodes.awaitProblem(locks).code()).isEqualTo("LOCK_TABLE_FULL");
+                assertThat(Nodes.awaitRefusal(locks).code()).isEqualTo("LOCK_TABLE_FULL");
 
                 // It tries again after some seconds, and gets some again: what counts is that it lets go in between.
                 await().atMost(Nodes.PATIENCE).until(() -> flag(statement, "select (" + held + ") = 0"));
