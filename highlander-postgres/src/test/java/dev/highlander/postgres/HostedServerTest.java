@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Namespace;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -91,7 +92,9 @@ final class HostedServerTest {
 
         assertThat(nodes.awaitStart().term().token()).isPositive();
         nodes.close();
-        Problem problem = problemOf(nodes.builder("b").ledger());
+        // The backend of the first node may still be there. In its namespace, the refusal would be LEDGER_NOT_KEPT.
+        Namespace another = new Namespace("another");
+        Problem problem = problemOf(nodes.builder("b").namespace(another).ledger());
         assertThat(problem.code()).isEqualTo("NO_TIMELINE");
         assertThat(problem.remedy()).contains("rds.logical_replication=1");
     }

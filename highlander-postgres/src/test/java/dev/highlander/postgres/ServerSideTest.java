@@ -1,6 +1,7 @@
 package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Condition;
@@ -124,9 +125,13 @@ final class ServerSideTest {
     void a_server_that_has_no_connection_left_is_named_and_used_as_soon_as_it_has_one() throws Exception {
         nodes.execute("create role many login password 'x'");
         List<Connection> taken = new ArrayList<>();
-        for (int i = 0; i < 6; i++) {
-            taken.add(DriverManager.getConnection(url("many", "")));
-        }
+        // The backend of a closed connection keeps its slot until it has ended.
+        await().atMost(Nodes.PATIENCE).ignoreExceptions().until(() -> {
+            while (taken.size() < 6) {
+                taken.add(DriverManager.getConnection(url("many", "")));
+            }
+            return true;
+        });
         PostgresLocks locks = nodes.open(nodes.builder("late").url(url("many", "")));
         assertThat(Nodes.awaitRefusal(locks).code()).isEqualTo("TOO_MANY_CONNECTIONS");
 
