@@ -22,6 +22,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -161,13 +162,12 @@ class CertificateTest {
                 LockSupport.parkNanos(5_000_000);
             }
             assertThat(locks.lifelines()).isZero();
+            Instant killed = Instant.now();
 
             other.destroyForcibly();
 
-            Transition settling = await(transitions, State.SETTLING);
             Transition running = await(transitions, State.RUNNING);
-            assertThat(Duration.between(settling.at(), running.at()))
-                    .isGreaterThanOrEqualTo(Duration.ofNanos(LEASE.settle()).minusMillis(500));
+            assertThat(Duration.between(killed, running.at())).isGreaterThanOrEqualTo(Duration.ofNanos(LEASE.settle()));
         }
     }
 
