@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Compliance;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
-import dev.highlander.State;
 import dev.highlander.Transition;
-import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.supervisor.ChildSpec;
 import java.util.ArrayList;
@@ -31,7 +29,7 @@ final class SpreadOnPostgresTest {
     private final List<Highlander> up = new ArrayList<>();
     private final BlockingQueue<String> texts = new LinkedBlockingQueue<>();
     private final BlockingQueue<Transition> changes = new LinkedBlockingQueue<>();
-    private final Map<Key, Integer> starts = new ConcurrentHashMap<>();
+    private final Map<String, Integer> starts = new ConcurrentHashMap<>();
     private final Map<String, Integer> said = new HashMap<>();
 
     @AfterEach
@@ -46,20 +44,19 @@ final class SpreadOnPostgresTest {
 
     private void open(String name) {
         PostgresLocks locks = nodes.open(nodes.builder(name).lease(Lease.DEFAULT));
-        up.add(Highlander.with(locks).withoutShutdownHook().listener(change -> {
-            if (change.to() == State.RUNNING) {
-                starts.merge(change.key(), 1, Integer::sum);
-            }
-            changes.add(change);
-        }));
+        up.add(Highlander.with(locks).withoutShutdownHook().listener(changes::add));
         if (up.size() == 1) {
             locks.messages().orElseThrow().listen(texts::add);
         }
     }
 
-    private static void start(Highlander node) {
+    private void start(Highlander node) {
         for (int i = 0; i < KEYS; i++) {
-            Singleton unused = node.start(ChildSpec.service("job-" + i, () -> () -> {}));
+            String id = "job-" + i;
+            Singleton unused = node.start(ChildSpec.service(id, () -> {
+                starts.merge(id, 1, Integer::sum); // not in a listener, which may hear of it after the count is reset
+                return () -> {};
+            }));
         }
     }
 
