@@ -41,8 +41,12 @@ class KilledJvmTest {
                     .children()
                     .filter(child -> child.pid() != other.serverPid)
                     .forEach(ProcessHandle::destroyForcibly);
-            other.process.destroyForcibly().onExit().join();
-            assertThat(other.serverIsGone()).isFalse();
+            // Exclusively, because a start in any other JVM would remove the server, too.
+            boolean goneWithoutAStart = Workspace.open().exclusively(root -> {
+                other.process.destroyForcibly().onExit().join();
+                return other.serverIsGone();
+            });
+            assertThat(goneWithoutAStart).isFalse();
             PostgresServer.start(18).close();
             await().atMost(SOON).until(other::serverIsGone);
             await().atMost(SOON).until(() -> !Files.exists(other.data.getParent()));
