@@ -47,8 +47,8 @@ final class TermDataSourceTest {
     }
 
     /**
-     * The server goes on with the statement of an aborted connection. Its snapshot would block a later test that builds an
-     * index concurrently on the shared server.
+     * The server goes on with the statement of an aborted connection. Its snapshot would block a later test that builds
+     * an index concurrently on the shared server.
      */
     @AfterAll
     static void endStatements() throws SQLException {
