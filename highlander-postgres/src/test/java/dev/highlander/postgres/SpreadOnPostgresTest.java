@@ -74,7 +74,8 @@ final class SpreadOnPostgresTest {
 
     /** Waits until what the nodes have said last of their singletons is true. */
     private void awaitAgreement() throws InterruptedException {
-        while (said.size() < up.size()
+        while (!texts.isEmpty()
+                || said.size() < up.size()
                 || said.values().stream().mapToInt(Integer::intValue).sum() != KEYS) {
             String text = texts.poll(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
             assertThat(text).as("a text after %s", said).isNotNull();
