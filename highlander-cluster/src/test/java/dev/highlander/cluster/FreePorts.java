@@ -6,26 +6,54 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Ports that stay free until a node binds them. They lie below the ports that the operating system hands out, and below
+ * those of embedded servers. Each JVM has a block of its own.
+ */
 final class FreePorts {
+    private static final int LOWEST = 10_000;
+    private static final int END = 12_000;
+    private static final int BLOCK = 100;
+
+    /** The first port of this JVM's block. It stays bound, so that other JVMs take another block. */
+    private static final ServerSocket RESERVATION = reserve();
+
+    private static int tried; // guarded by the class
+
     private FreePorts() {}
 
-    /** Ports of the loopback address to which nothing is bound at the moment. */
-    static List<Integer> of(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    private static ServerSocket reserve() {
+        for (int port = LOWEST; port < END; port += BLOCK) {
+            try {
+                return bind(port);
+            } catch (IOException e) {
+                // Another JVM has this block.
             }
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } catch (IOException e) {
-            throw new AssertionError(e);
         }
+        throw new AssertionError("All blocks of ports from " + LOWEST + " to " + END + " are taken.");
+    }
+
+    /** Ports of the loopback address to which nothing is bound at the moment. */
+    static synchronized List<Integer> of(int count) {
+        List<Integer> ports = new ArrayList<>();
+        for (int i = 1; i < BLOCK; i++) {
+            try (ServerSocket socket = bind(RESERVATION.getLocalPort() + 1 + (tried++ % (BLOCK - 1)))) {
+                ports.add(socket.getLocalPort());
+            } catch (IOException e) {
+                // This port is in use.
+            }
+            if (ports.size() == count) {
+                return List.copyOf(ports);
+            }
+        }
+        throw new AssertionError("Fewer than " + count + " ports are free after " + RESERVATION.getLocalPort() + ".");
     }
 
     static int one() {
         return of(1).get(0);
+    }
+
+    private static ServerSocket bind(int port) throws IOException {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 }
