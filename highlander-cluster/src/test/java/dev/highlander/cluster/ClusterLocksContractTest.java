@@ -9,15 +9,6 @@ import java.util.UUID;
 
 /** The contract of lock services, on a network inside this JVM. */
 final class ClusterLocksContractTest extends LocksContract {
-    /** No busy machine makes a node silent for so long. Its lease is as long. */
-    private static final Timings PATIENT = new Timings(
-            Duration.ofSeconds(10),
-            Loopback.FAST.heartbeat(),
-            Loopback.FAST.verify(),
-            Loopback.FAST.mergeMin(),
-            Loopback.FAST.mergeMax(),
-            Loopback.FAST.join());
-
     private final String cluster = "contract-" + UUID.randomUUID();
     private final Loopback network = new Loopback();
 
@@ -30,7 +21,7 @@ final class ClusterLocksContractTest extends LocksContract {
     protected Locks open(String node, Namespace namespace) {
         return ClusterLocks.builder()
                 .transport(network.transport(node))
-                .timings(PATIENT)
+                .timings(Loopback.PATIENT)
                 .namespace(namespace)
                 .node(Node.named(node))
                 .join(cluster);

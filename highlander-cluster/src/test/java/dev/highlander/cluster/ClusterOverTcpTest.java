@@ -68,7 +68,7 @@ class ClusterOverTcpTest {
         return ClusterLocks.builder()
                 .bind("127.0.0.1:" + ports.get(index))
                 .peers(ports.stream().map(port -> "127.0.0.1:" + port).toList())
-                .timings(Loopback.FAST)
+                .timings(Loopback.PATIENT)
                 .node(Node.named("node-" + index));
     }
 
@@ -204,7 +204,7 @@ class ClusterOverTcpTest {
         List<JChannel> channels = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             JChannel channel = Stack.channel(
-                    "own-" + i, new Loopback().transport("own-" + i).get(), null, Loopback.FAST, problem -> {});
+                    "own-" + i, new Loopback().transport("own-" + i).get(), null, Loopback.PATIENT, problem -> {});
             channel.setReceiver(new Receiver() {
                 @Override
                 public void receive(Message message) {
@@ -219,7 +219,7 @@ class ClusterOverTcpTest {
             for (JChannel channel : channels) {
                 locks.add(open(ClusterLocks.builder()
                         .on(channel)
-                        .timings(Loopback.FAST)
+                        .timings(Loopback.PATIENT)
                         .node(Node.named(channel.getName()))));
             }
             await(() -> locks.stream().allMatch(each -> each.members() == 2));
@@ -249,7 +249,7 @@ class ClusterOverTcpTest {
                 .bind("127.0.0.1:" + ports.get(0))
                 .dns(service)
                 .lookup(name -> lookUp(name, addresses))
-                .timings(Loopback.FAST));
+                .timings(Loopback.PATIENT));
         await(() -> a.members() == 1);
         addresses.add("127.0.0.1");
 
@@ -257,7 +257,7 @@ class ClusterOverTcpTest {
                 .bind("127.0.0.2:" + ports.get(0))
                 .dns(service)
                 .lookup(name -> lookUp(name, addresses))
-                .timings(Loopback.FAST));
+                .timings(Loopback.PATIENT));
 
         await(() -> a.members() == 2 && b.members() == 2);
     }

@@ -38,6 +38,9 @@ import org.junit.jupiter.api.Timeout;
 class ClusterSplitsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    /** Tests count terms and conflicts, so a pause of the machine must not end a lease. Each split takes this long. */
+    private static final Duration SILENCE = Duration.ofSeconds(5);
+
     /** {@code -Dcluster.keys=500} sets the number of keys. */
     private static final int KEYS = Integer.getInteger("cluster.keys", 100);
 
@@ -109,8 +112,8 @@ class ClusterSplitsTest {
     private Running node(String name, int quorum) {
         ClusterBuilder builder = ClusterLocks.builder()
                 .transport(network.transport(name))
-                .timings(Loopback.FAST)
-                .lease(Lease.of(Loopback.FAST.silence()))
+                .timings(Loopback.withSilence(SILENCE))
+                .lease(Lease.of(SILENCE))
                 .node(Node.named(name));
         Running node = new Running(name, (quorum > 0 ? builder.quorum(quorum) : builder).join(cluster));
         nodes.add(node);

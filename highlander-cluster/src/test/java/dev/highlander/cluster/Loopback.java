@@ -21,7 +21,15 @@ final class Loopback {
             Duration.ofMillis(300),
             Duration.ofMillis(1000));
 
+    /** For tests in which no node falls silent. No busy machine pauses for so long. The lease is as long. */
+    static final Timings PATIENT = withSilence(Duration.ofSeconds(10));
+
     private final Map<String, DISCARD> filters = new ConcurrentHashMap<>();
+
+    /** Like {@link #FAST}, but a node may be silent for another time. */
+    static Timings withSilence(Duration silence) {
+        return new Timings(silence, FAST.heartbeat(), FAST.verify(), FAST.mergeMin(), FAST.mergeMax(), FAST.join());
+    }
 
     Supplier<List<Protocol>> transport(String node) {
         return () -> {

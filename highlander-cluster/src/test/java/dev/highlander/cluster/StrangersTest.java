@@ -96,7 +96,7 @@ class StrangersTest {
                 .bind("127.0.0.1:" + ports.get(index))
                 .peers("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1))
                 .secret(secret)
-                .timings(Loopback.FAST)
+                .timings(Loopback.PATIENT)
                 .node(Node.named("node-" + index))
                 .join(cluster);
         opened.add(locks);
@@ -111,7 +111,7 @@ class StrangersTest {
                 "in the clear",
                 Stack.tcp(HERE, ports.get(index), 0, Stack.list(members)),
                 null,
-                Loopback.FAST,
+                Loopback.PATIENT,
                 problem -> {});
         opened.add(channel);
         channel.connect(cluster);
