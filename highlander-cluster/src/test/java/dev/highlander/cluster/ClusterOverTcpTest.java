@@ -44,8 +44,8 @@ class ClusterOverTcpTest {
     private static final String SECRET = "a secret of more than sixteen characters";
     private static final Key KEY = Key.of("job");
 
-    /** A node searches several times before it starts a cluster of its own. */
-    private static final Timings OFTEN = new Timings(
+    /** A node waits for five seconds before it runs anything alone. The other nodes search many times meanwhile. */
+    private static final Timings SLOW_START = new Timings(
             Duration.ofMillis(2000),
             Duration.ofMillis(400),
             Duration.ofMillis(300),
@@ -275,11 +275,11 @@ class ClusterOverTcpTest {
 
     @Test
     void a_node_that_starts_alone_among_others_with_another_secret_is_refused_and_runs_nothing() throws Exception {
-        ClusterLocks a = open(builder(0).timings(OFTEN).secret(SECRET));
+        ClusterLocks a = open(builder(0).secret(SECRET));
         await(() -> a.members() == 1);
         claim(a).await();
 
-        ClusterLocks stranger = open(builder(1).timings(OFTEN).secret("another secret of sixteen characters"));
+        ClusterLocks stranger = open(builder(1).timings(SLOW_START).secret("another secret of sixteen characters"));
         Waiter waiter = claim(stranger);
         await(() -> stranger.condition().phase() == Condition.Phase.REFUSED);
 
