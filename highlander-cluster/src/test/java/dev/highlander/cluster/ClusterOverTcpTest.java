@@ -306,9 +306,20 @@ class ClusterOverTcpTest {
         await(() -> a.members() == 1);
         ClusterLocks b = open(builder(1).lease(Lease.of(Duration.ofSeconds(1))));
 
-        await(() -> b.condition().phase() == Condition.Phase.REFUSED);
+        // The coordinator's lease counts. If the nodes meet late, they merge, and either may become the coordinator.
+        List<Condition> refused = Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> refusals(List.of(a, b)), all -> !all.isEmpty());
 
-        assertThat(b.condition().problem().orElseThrow().code()).isEqualTo("LEASE_DIFFERS");
+        assertThat(refused).hasSize(1);
+        assertThat(refused.get(0).problem().orElseThrow().code()).isEqualTo("LEASE_DIFFERS");
+    }
+
+    private static List<Condition> refusals(List<ClusterLocks> nodes) {
+        return nodes.stream()
+                .map(ClusterLocks::condition)
+                .filter(condition -> condition.phase() == Condition.Phase.REFUSED)
+                .toList();
     }
 
     @Test
