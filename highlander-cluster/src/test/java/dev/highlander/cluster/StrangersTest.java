@@ -130,6 +130,10 @@ class StrangersTest {
         }
     }
 
+    private void assertBothNamedAStranger() {
+        assertThat(logged.texts).filteredOn(line -> line.contains("[STRANGER]")).hasSize(2);
+    }
+
     @Test
     void strangers_on_its_ports_do_nothing_to_a_cluster_and_are_named_once() throws Exception {
         String secret = "a secret of more than sixteen characters";
@@ -139,8 +143,11 @@ class StrangersTest {
         Holder holder = new Holder(one);
         Hold hold = holder.await();
         Holder next = new Holder(other);
-        opened.add(one.listenToMembers(views::add));
-        opened.add(other.listenToMembers(views::add));
+        for (ClusterLocks each : List.of(one, other)) {
+            // Listeners hear of a view after members() has changed, but before this answer.
+            var unused = each.holder(Key.of("job")).toCompletableFuture().get(120, TimeUnit.SECONDS);
+            opened.add(each.listenToMembers(views::add));
+        }
 
         open(2, "another secret of sixteen characters");
         openInTheClear(3);
@@ -156,7 +163,7 @@ class StrangersTest {
 
         System.out.println(
                 "Strangers: " + connections + " connections in " + SECONDS + " s, lines logged.texts: " + logged.texts);
-        assertThat(logged.texts).filteredOn(line -> line.contains("[STRANGER]")).hasSize(2);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(this::assertBothNamedAStranger);
         assertThat(logged.texts)
                 .allMatch(line -> logged.texts.stream().filter(line::equals).count() <= 2, "once by each node");
         assertThat(holder.losses).isEmpty();
