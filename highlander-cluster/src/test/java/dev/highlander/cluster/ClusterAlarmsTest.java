@@ -148,6 +148,8 @@ class ClusterAlarmsTest {
                     .join(cluster);
             opened.add(locks);
             both.add(locks);
+            // Nodes that start together may have to merge, and a slow merge raises the alarm too early.
+            Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> locks.members() > 0);
         }
         Awaitility.await()
                 .atMost(Duration.ofMinutes(2))
