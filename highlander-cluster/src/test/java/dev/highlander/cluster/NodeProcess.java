@@ -150,7 +150,7 @@ final class NodeProcess implements AutoCloseable {
                 .node(Node.named("node-" + args[1]));
         ClusterLocks locks = (quorum > 0 ? builder.quorum(quorum) : builder).join(args[0]);
         Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
-        locks.listenToMembers(members -> say("MEMBERS " + members));
+        sayMembers(locks);
         Map<String, Singleton> open = new HashMap<>();
         for (int key = 0; key < Integer.parseInt(args[3]); key++) {
             open.put("key-" + key, open(highlander, "key-" + key));
@@ -176,6 +176,12 @@ final class NodeProcess implements AutoCloseable {
                 say("STOP " + name);
             }
         }));
+    }
+
+    /** Reports each view, and the present one: the node may have joined before the listener is added. */
+    static synchronized void sayMembers(ClusterLocks locks) {
+        locks.listenToMembers(members -> say("MEMBERS " + members));
+        say("MEMBERS " + locks.members());
     }
 
     static void say(String what) {

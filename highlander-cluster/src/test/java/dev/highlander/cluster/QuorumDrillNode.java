@@ -31,7 +31,7 @@ final class QuorumDrillNode {
                 .node(Node.named("node-" + args[2]));
         builder.lease(Lease.of(Duration.ofSeconds(Integer.parseInt(args[3]))));
         ClusterLocks locks = (quorum > 0 ? builder.quorum(quorum) : builder).join(args[0]);
-        locks.listenToMembers(members -> NodeProcess.say("MEMBERS " + members));
+        NodeProcess.sayMembers(locks);
         Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
         CountDownLatch never = new CountDownLatch(1);
         highlander.start(highlander.task("job", term -> {
