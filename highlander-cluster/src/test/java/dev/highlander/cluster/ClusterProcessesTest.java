@@ -44,6 +44,12 @@ class ClusterProcessesTest {
         return node;
     }
 
+    private NodeProcess startPatient(int index) throws IOException {
+        NodeProcess node = NodeProcess.startPatient(cluster, ports, index);
+        nodes.add(node);
+        return node;
+    }
+
     /** The time of the next such line of this node, in microseconds since 1970. */
     private static long await(NodeProcess node, String what) throws InterruptedException {
         String line = node.next();
@@ -59,9 +65,9 @@ class ClusterProcessesTest {
 
     @Test
     void a_process_that_is_killed_is_taken_over_at_once() throws Exception {
-        NodeProcess first = start(0, 0, 1);
+        NodeProcess first = startPatient(0);
         await(first, "START");
-        NodeProcess second = start(1, 0, 1);
+        NodeProcess second = startPatient(1);
         await(second, "MEMBERS 2");
         await(first, "MEMBERS 2");
 
@@ -72,7 +78,7 @@ class ClusterProcessesTest {
         System.out.println("Cluster: taken over " + took / 1000 + " ms after SIGKILL");
         assertThat(took)
                 .as("sooner than any silence is noticed, in microseconds")
-                .isLessThan(Detection.QUICK.silence().toMillis() * 1000);
+                .isLessThan(Loopback.PATIENT.silence().toMillis() * 1000 * 3 / 4);
     }
 
     @Test

@@ -40,7 +40,12 @@ final class NodeProcess implements AutoCloseable {
 
     /** {@code keys} is the number of keys, and {@code quorum} is zero for none. */
     static NodeProcess start(String name, List<Integer> ports, int index, int quorum, int keys) throws IOException {
-        return start(NodeProcess.class, ports, name, index, quorum, keys);
+        return start(NodeProcess.class, ports, name, index, quorum, keys, false);
+    }
+
+    /** Starts a node with one key, no quorum, and the times of {@link Loopback#PATIENT}. */
+    static NodeProcess startPatient(String name, List<Integer> ports, int index) throws IOException {
+        return start(NodeProcess.class, ports, name, index, 0, 1, true);
     }
 
     /** Starts any program with the same output. Its arguments are {@code arguments} and the ports. */
@@ -139,14 +144,14 @@ final class NodeProcess implements AutoCloseable {
 
     public static void main(String[] args) throws Exception {
         List<String> addresses = new ArrayList<>();
-        for (int i = 4; i < args.length; i++) {
+        for (int i = 5; i < args.length; i++) {
             addresses.add("127.0.0.1:" + args[i]);
         }
         int quorum = Integer.parseInt(args[2]);
         ClusterBuilder builder = ClusterLocks.builder()
                 .bind(addresses.get(Integer.parseInt(args[1])))
                 .peers(addresses)
-                .detection(Detection.QUICK)
+                .timings(Boolean.parseBoolean(args[4]) ? Loopback.PATIENT : Detection.QUICK.timings())
                 .node(Node.named("node-" + args[1]));
         ClusterLocks locks = (quorum > 0 ? builder.quorum(quorum) : builder).join(args[0]);
         Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
