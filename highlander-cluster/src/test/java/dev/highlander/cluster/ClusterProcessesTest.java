@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Timeout;
 class ClusterProcessesTest {
     /** The takeovers before the measurement, so that the JVMs have compiled the code. */
     private static final int WARM_UP = Integer.getInteger("cluster.warmup", 200);
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final String cluster = "processes-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(3);
@@ -84,18 +88,16 @@ class ClusterProcessesTest {
     @Test
     @Tag("thorough")
     void a_process_that_is_frozen_knows_it_when_it_resumes() throws Exception {
-        NodeProcess first = start(0, 0, 1);
-        await(first, "START");
-        NodeProcess second = start(1, 0, 1);
-        await(second, "MEMBERS 2");
-        await(first, "MEMBERS 2");
+        start(0, 0, 1);
+        start(1, 0, 1);
+        NodeProcess holder = awaitHolder();
 
-        first.signal("STOP");
-        await(second, "START");
+        holder.signal("STOP");
+        awaitStartBeside(holder);
+        holder.signal("CONT");
         long resumed = now();
-        first.signal("CONT");
 
-        assertThat(await(first, "STOP") - resumed)
+        assertThat(await(holder, "STOP") - resumed)
                 .as("by its own clock, long before the heal tells it")
                 .isLessThan(5_000_000);
     }
@@ -103,36 +105,55 @@ class ClusterProcessesTest {
     @Test
     @Tag("thorough")
     void with_a_quorum_a_frozen_process_is_taken_over_and_never_two_run() throws Exception {
-        NodeProcess one = start(0, 2, 1);
-        NodeProcess two = start(1, 2, 1);
-        NodeProcess holder = starter(List.of(one, two));
-        NodeProcess other = holder == one ? two : one;
-        NodeProcess third = start(2, 2, 1);
-        await(third, "MEMBERS 3");
-        await(other, "MEMBERS 3");
+        for (int i = 0; i < 3; i++) {
+            start(i, 2, 1);
+        }
+        NodeProcess holder = awaitHolder();
 
         holder.signal("STOP");
-        assertThat(starter(List.of(other, third))).isNotNull();
-        long resumed = now();
+        awaitStartBeside(holder);
         holder.signal("CONT");
+        long resumed = now();
 
         assertThat(await(holder, "STOP") - resumed).isLessThan(5_000_000);
     }
 
-    /** The first of these nodes that reports the start of a child. */
-    private static NodeProcess starter(List<NodeProcess> of) {
-        List<NodeProcess> started = new ArrayList<>();
-        Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> {
-            for (NodeProcess node : of) {
-                for (String line = node.poll(); line != null && started.isEmpty(); line = node.poll()) {
-                    if (line.startsWith("START")) {
-                        started.add(node);
+    /** Waits until all nodes see each other and one runs the child. A pause may move the key while they start. */
+    private NodeProcess awaitHolder() {
+        Set<NodeProcess> seeAll = new HashSet<>();
+        Set<NodeProcess> running = new HashSet<>();
+        Awaitility.await("one holder among all nodes").atMost(PATIENCE).until(() -> {
+            for (NodeProcess node : nodes) {
+                for (String line = node.poll(); line != null; line = node.poll()) {
+                    if (line.startsWith("MEMBERS " + nodes.size())) {
+                        seeAll.add(node);
+                    } else if (line.startsWith("MEMBERS")) {
+                        seeAll.remove(node);
+                    } else if (line.startsWith("START")) {
+                        running.add(node);
+                    } else {
+                        running.remove(node);
                     }
                 }
             }
-            return !started.isEmpty();
+            return seeAll.size() == nodes.size() && running.size() == 1;
         });
-        return started.get(0);
+        return running.iterator().next();
+    }
+
+    private void awaitStartBeside(NodeProcess holder) {
+        List<NodeProcess> others = new ArrayList<>(nodes);
+        others.remove(holder);
+        Awaitility.await("a start on another node").atMost(PATIENCE).until(() -> {
+            for (NodeProcess node : others) {
+                for (String line = node.poll(); line != null; line = node.poll()) {
+                    if (line.startsWith("START")) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        });
     }
 
     /** The reason of a takeover. */
