@@ -48,6 +48,7 @@ class QuorumDrillTest {
         private final NodeProcess process;
         private int members;
         private long workingSince;
+        private boolean killed;
 
         Node(NodeProcess process) {
             this.process = process;
@@ -56,6 +57,7 @@ class QuorumDrillTest {
 
     private final String cluster = "drill-" + UUID.randomUUID();
     private final List<Node> nodes = new ArrayList<>();
+    private final List<String> heard = new ArrayList<>();
     private final List<Work> works = new ArrayList<>();
     private final Map<Fault, List<Long>> takeovers = new EnumMap<>(Fault.class);
     private final Map<Fault, List<Long>> heals = new EnumMap<>(Fault.class);
@@ -105,12 +107,15 @@ class QuorumDrillTest {
                     read(i, line);
                 }
             }
-            assertThat(System.nanoTime()).as(what + ", within two minutes").isLessThan(end);
+            assertThat(System.nanoTime())
+                    .as("%s, within two minutes. The nodes said: %s", what, heard)
+                    .isLessThan(end);
         }
     }
 
     private void read(int index, String line) {
         Node node = nodes.get(index);
+        heard.add(index + ": " + line);
         String[] words = line.split(" ", -1);
         long at = Long.parseLong(words[2]);
         switch (words[0]) {
@@ -118,10 +123,17 @@ class QuorumDrillTest {
             case "START" -> node.workingSince = at;
             case "STOP" -> stopped(index, at);
             case "STRAY" -> strays++;
-            case "END" ->
-                assertThat(node.workingSince).as("a node that ended by itself").isZero();
+            case "END" -> ended(index, at);
             default -> throw new AssertionError(line);
         }
+    }
+
+    private void ended(int index, long at) {
+        Node node = nodes.get(index);
+        if (node.killed && node.workingSince > 0) {
+            stopped(index, at); // It got the key just before it was killed.
+        }
+        assertThat(node.workingSince).as("a node that ended by itself").isZero();
     }
 
     private void stopped(int index, long at) {
@@ -163,6 +175,7 @@ class QuorumDrillTest {
         long mended = now();
         switch (fault) {
             case KILL, TERMINATE -> {
+                await("the end of its term", () -> node.workingSince == 0);
                 node.process.close();
                 nodes.set(hit, start(hit, quorum));
             }
@@ -229,6 +242,7 @@ class QuorumDrillTest {
             assertThat(now() - killed)
                     .as("microseconds after the first crash")
                     .isLessThan(TimeUnit.MINUTES.toMicros(5));
+            nodes.get(hit).killed = true;
             nodes.get(hit).process.close();
             await("the view without it", () -> witness.members == 2 || working(hit) >= 0);
             nodes.set(hit, start(hit, 2));
