@@ -131,13 +131,15 @@ final class Drill implements AutoCloseable {
             }
             case LOSS_OF_COMMITS -> {
                 Path copy = directory.resolve("copy");
-                List<Long> all = new ArrayList<>(List.of(server.pid()));
-                ProcessHandle.of(server.pid()).orElseThrow().descendants().forEach(each -> all.add(each.pid()));
-                for (long pid : all) {
+                signal("STOP", server.pid()); // first, so that it starts no process that the list misses
+                List<Long> children = new ArrayList<>();
+                ProcessHandle.of(server.pid()).orElseThrow().descendants().forEach(each -> children.add(each.pid()));
+                for (long pid : children) {
                     signal("STOP", pid);
                 }
                 execute("cp", "-a", server.dataDirectory().toString(), copy.toString());
-                for (long pid : all) {
+                signal("CONT", server.pid());
+                for (long pid : children) {
                     signal("CONT", pid);
                 }
                 if (random.nextBoolean()) {
