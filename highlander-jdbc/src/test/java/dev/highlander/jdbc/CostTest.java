@@ -34,8 +34,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 final class CostTest {
-    /** The number of statements after which the rate is computed. */
-    private static final int COUNTED = 40;
+    /** The number of statements after which the rate is computed. An idle node repeats them once in each lease. */
+    private static final int COUNTED = 16;
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
