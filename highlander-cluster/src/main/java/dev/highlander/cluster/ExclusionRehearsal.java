@@ -32,7 +32,8 @@ final class ExclusionRehearsal {
     static View run() throws Exception {
         DeathCheck check = new DeathCheck();
         List<Protocol> transport = List.of(new SHARED_LOOPBACK(), new SHARED_LOOPBACK_PING(), check);
-        ProtocolStack stack = Stack.uninitialized(NAME, transport, null, TIMINGS, problem -> {}).getProtocolStack();
+        ProtocolStack stack = Stack.uninitialized(NAME, transport, null, TIMINGS, problem -> {})
+                .getProtocolStack();
         initialize(stack);
         GMS membership = stack.findProtocol(GMS.class);
         Address self = UUID.randomUUID();
