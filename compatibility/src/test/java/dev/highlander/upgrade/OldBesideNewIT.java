@@ -2,16 +2,13 @@ package dev.highlander.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -176,7 +173,7 @@ class OldBesideNewIT {
 
     private Running node(LockService service, String key, Version version, Running... peers) throws IOException {
         String name = version.name() + "-" + started.size();
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + Ports.take();
         List<String> words = new ArrayList<>(List.of("run", "--key", key, "--node", name, "--connect-timeout", "0"));
         words.addAll(service.optionsFor(
                 Stream.concat(Stream.of(address), Stream.of(peers).map(Running::address))
@@ -198,19 +195,5 @@ class OldBesideNewIT {
     private Running start(Running running) {
         started.add(running);
         return running;
-    }
-
-    /** Avoids the ports that the system hands out by itself: one of those may be gone before a new JVM binds it. */
-    private static int freePort() throws IOException {
-        for (int tries = 1; ; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(12_000, 32_000);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (BindException taken) {
-                if (tries == 100) {
-                    throw taken;
-                }
-            }
-        }
     }
 }

@@ -3,12 +3,9 @@ package dev.highlander.drills;
 import static dev.highlander.drills.MachineClock.millis;
 
 import dev.highlander.drills.NodeArguments.Mode;
+import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -157,14 +154,9 @@ public final class FirstHandover implements AutoCloseable {
     }
 
     private static List<String> addresses() {
-        try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String one = "127.0.0.1:" + first.getLocalPort();
-            String other = "127.0.0.1:" + second.getLocalPort();
-            return List.of(one + "," + other, other + "," + one);
-        } catch (IOException e) {
-            throw new UncheckedIOException("There are no free ports.", e);
-        }
+        String one = "127.0.0.1:" + Ports.take();
+        String other = "127.0.0.1:" + Ports.take();
+        return List.of(one + "," + other, other + "," + one);
     }
 
     private NodeProcess start(Way way, String name, String place) {

@@ -16,7 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p>A port of that range is no place for a server that restarts: while it is down any outgoing connection may be given
  * the port, and a client that keeps trying to reach it can end up connected to itself, keeping the server out.
  */
-final class Ports {
+public final class Ports {
     private static final int LOWEST = 12_000;
     private static final int CLIENTS = 32_768; // the lower end on Linux; 49152 on macOS
     private static final Path RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
@@ -26,7 +26,8 @@ final class Ports {
 
     private Ports() {}
 
-    static int take() {
+    /** Returns a port for a server that binds it later, even in another process. This JVM does not get it twice. */
+    public static int take() {
         int end = lowestOfClients();
         for (int tries = 0; tries < 1000; tries++) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST, end);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.embedded.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -38,7 +39,7 @@ class ClusterRunTest {
 
     private final List<Wrapper> started = new ArrayList<>();
     private final String cluster = "cli-" + UUID.randomUUID();
-    private final List<Integer> ports = List.of(FreePorts.take(), FreePorts.take());
+    private final List<Integer> ports = List.of(Ports.take(), Ports.take());
 
     @TempDir
     private Path directory;

@@ -3,6 +3,7 @@ package dev.highlander.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.guard.Tree;
+import dev.highlander.embedded.Ports;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -111,7 +112,7 @@ class ReadyRunTest {
 
     @Test
     void a_command_runs_when_a_port_is_open() throws Exception {
-        int port = FreePorts.take();
+        int port = Ports.take();
         Wrapper run = run("echo up; exec sleep 1000", "--ready-when", "port:127.0.0.1:" + port);
         run.awaitOut("up");
         run.awaitErr(STARTING);

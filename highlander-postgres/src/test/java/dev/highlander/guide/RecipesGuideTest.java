@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
+import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
@@ -17,7 +18,6 @@ import dev.highlander.testkit.HighlanderTest;
 import dev.highlander.testkit.ManualTime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -132,7 +132,7 @@ class RecipesGuideTest {
 
     @Test
     void any_node_can_ask_the_holder(@TempDir Path directory) throws Exception {
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.take());
         String name = address.getAddress().getHostAddress() + ":" + address.getPort();
         LocalLocks.Builder locks = LocalLocks.builder().directory(directory);
         try (Locks holder = locks.node(Node.named(name)).open();
@@ -189,12 +189,6 @@ class RecipesGuideTest {
                 ResultSet count = statement.executeQuery("select count(*) from " + rows)) {
             count.next();
             return count.getInt(1);
-        }
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -6,12 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.cluster.ClusterLocks;
+import dev.highlander.embedded.Ports;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.HighlanderProperties.Cluster.Detection;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +30,7 @@ class ClusterTest {
 
     @Test
     void one_of_two_instances_runs_it_and_the_other_takes_over_when_that_one_is_closed() throws Exception {
-        List<String> ports = freePorts();
+        List<String> ports = List.of(String.valueOf(Ports.take()), String.valueOf(Ports.take()));
         ConfigurableApplicationContext first = instance("first", ports.get(0), ports);
         try (ConfigurableApplicationContext second = instance("second", ports.get(1), ports)) {
             assertThat(second.getBean(Locks.class)).isInstanceOf(ClusterLocks.class);
@@ -101,13 +99,6 @@ class ClusterTest {
                 "--highlander.cluster.peers=localhost:" + String.join(",localhost:", ports),
                 "--highlander.cluster.secret=a secret of more than sixteen characters",
                 "--highlander.cluster.detection=quick");
-    }
-
-    private static List<String> freePorts() throws IOException {
-        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return List.of(String.valueOf(one.getLocalPort()), String.valueOf(other.getLocalPort()));
-        }
     }
 
     @Configuration(proxyBeanMethods = false)

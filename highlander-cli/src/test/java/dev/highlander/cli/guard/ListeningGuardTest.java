@@ -3,8 +3,8 @@ package dev.highlander.cli.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.cli.FreePorts;
 import dev.highlander.cli.Wrapper;
+import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -49,7 +49,7 @@ class ListeningGuardTest {
     }
 
     private void takeAnotherAddress() {
-        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.take());
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.take());
     }
 
     @AfterEach

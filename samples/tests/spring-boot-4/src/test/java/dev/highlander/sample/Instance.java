@@ -2,10 +2,9 @@ package dev.highlander.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.embedded.Ports;
 import java.io.File;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** An instance of the sample in a process of its own. */
@@ -61,7 +59,7 @@ final class Instance implements AutoCloseable {
     private static Instance start(
             String classPath, Class<?> application, String name, String databaseUrl, String... settings)
             throws IOException {
-        int port = freePort();
+        int port = Ports.take();
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto", "-Xmx160m"));
@@ -76,20 +74,6 @@ final class Instance implements AutoCloseable {
                 new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().put("SPRING_DATASOURCE_URL", databaseUrl);
         return new Instance(name, port, builder.start(), log);
-    }
-
-    /** Avoids the ports that the system hands out by itself: one of those may be gone before a new JVM binds it. */
-    private static int freePort() throws IOException {
-        for (int tries = 1; ; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(12_000, 32_000);
-            try (ServerSocket socket = new ServerSocket(port)) {
-                return socket.getLocalPort();
-            } catch (BindException taken) {
-                if (tries == 100) {
-                    throw taken;
-                }
-            }
-        }
     }
 
     String name() {
