@@ -32,7 +32,6 @@ final class GuardProcess {
     static final String NAME = "highlander-guard";
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    private static final long PATIENCE_SECONDS = 10;
     private static final long LAST_WORDS_MILLIS = 200;
 
     private final Process process;
@@ -85,7 +84,7 @@ final class GuardProcess {
     String awaitAble() throws IOException, InterruptedException {
         String answer;
         try {
-            answer = able.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            answer = able.get(Program.START_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             answer = "unable it does not answer";
         }

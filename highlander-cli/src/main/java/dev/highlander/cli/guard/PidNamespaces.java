@@ -33,7 +33,6 @@ final class PidNamespaces implements Enclosures {
      */
     private static final String FIRST = "exec 3>&2 2>/dev/null; (exec \"$@\" 2>&3 3>&-); exit $?";
 
-    private static final long PATIENCE_SECONDS = 10;
     /** What a thread starts is killed when that thread ends. This one does not end. */
     private static final ExecutorService STARTER = Executors.newSingleThreadExecutor(work -> {
         Thread thread = new Thread(work, "highlander-starter");
@@ -90,7 +89,7 @@ final class PidNamespaces implements Enclosures {
         builder.environment().put("LC_ALL", "C");
         Process trial = builder.start();
         String told = new String(trial.getInputStream().readNBytes(200), StandardCharsets.UTF_8);
-        if (!trial.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!trial.waitFor(Program.START_SECONDS, TimeUnit.SECONDS)) {
             trial.destroyForcibly();
             return "unshare does not answer";
         }

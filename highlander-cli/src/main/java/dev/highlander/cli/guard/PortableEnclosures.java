@@ -85,8 +85,8 @@ final class PortableEnclosures implements Enclosures {
     private boolean setLimit(String value) {
         String own = Long.toString(ProcessHandle.current().pid());
         try {
-            return Program.succeeds(List.of(String.valueOf(prlimit), "--pid", own, "--locks=" + value + ":"))
-                    && limit().equals(value);
+            List<String> words = List.of(String.valueOf(prlimit), "--pid", own, "--locks=" + value + ":");
+            return Program.succeeds(words, Program.START_SECONDS) && limit().equals(value);
         } catch (IOException e) {
             return false;
         }

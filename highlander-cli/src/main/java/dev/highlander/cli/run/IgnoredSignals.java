@@ -82,7 +82,7 @@ final class IgnoredSignals {
             return command;
         }
         List<String> words = new ArrayList<>(List.of(env.get().toString(), "--ignore-signal=" + lost, "--"));
-        if (!Program.succeeds(words)) {
+        if (!Program.succeeds(words, Program.START_SECONDS)) {
             return command;
         }
         words.addAll(command);

@@ -22,8 +22,10 @@ import java.util.concurrent.TimeUnit;
  * the key from one that can.
  */
 public final class Program {
+    /** How long a tool may take to start. It is generous, because a slow machine must not pass for one without the tool. */
+    public static final long START_SECONDS = 60;
+
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    private static final long PATIENCE_SECONDS = 10;
     /** Of Linux. */
     private static final int LONGEST_FIRST_LINE = 256;
 
@@ -85,15 +87,15 @@ public final class Program {
                 .findFirst();
     }
 
-    /** Whether a tool that needs no environment ends well, and soon. Nobody hears what it says. */
-    public static boolean succeeds(List<String> words) {
+    /** Whether a tool that needs no environment ends well within that time. Nobody hears what it says. */
+    public static boolean succeeds(List<String> words, long seconds) {
         ProcessBuilder builder =
                 new ProcessBuilder(words).redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
         builder.environment().clear();
         try {
             Process process = builder.start();
             process.getOutputStream().close();
-            if (process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (process.waitFor(seconds, TimeUnit.SECONDS)) {
                 return process.exitValue() == 0;
             }
             process.destroyForcibly();

@@ -10,6 +10,8 @@ import java.util.function.Consumer;
 public final class Signals {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
 
+    private static final long PATIENCE_SECONDS = 10;
+
     private Signals() {}
 
     /**
@@ -47,7 +49,7 @@ public final class Signals {
         List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", "kill -s \"$0\" \"$@\"", name));
         targets.accept(one -> words.add(Long.toString(one.pid())));
         if (words.size() > 4) {
-            boolean unused = Program.succeeds(words); // not if one of them has ended
+            boolean unused = Program.succeeds(words, PATIENCE_SECONDS); // not if one of them has ended
         }
     }
 }
