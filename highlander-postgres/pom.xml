@@ -120,6 +120,10 @@
     <!-- The same pools and drivers as applications have them. -->
     <profile>
       <id>thorough</id>
+      <properties>
+        <!-- Simulations and explorations run for minutes, so the second compiler pays. -->
+        <argLine>-XX:+UseSerialGC</argLine>
+      </properties>
       <build>
         <plugins>
           <plugin>
