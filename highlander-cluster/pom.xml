@@ -66,14 +66,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <id>thorough</id>
-      <properties>
-        <!-- Simulations and explorations run for minutes, so the second compiler pays. -->
-        <argLine>-XX:+UseSerialGC</argLine>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -127,14 +127,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>thorough</id>
-      <properties>
-        <!-- Simulations and explorations run for minutes, so the second compiler pays. -->
-        <argLine>-XX:+UseSerialGC</argLine>
-      </properties>
-    </profile>
-  </profiles>
 </project>

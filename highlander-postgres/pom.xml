@@ -120,10 +120,6 @@
     <!-- The same pools and drivers as applications have them. -->
     <profile>
       <id>thorough</id>
-      <properties>
-        <!-- Simulations and explorations run for minutes, so the second compiler pays. -->
-        <argLine>-XX:+UseSerialGC</argLine>
-      </properties>
       <build>
         <plugins>
           <plugin>
