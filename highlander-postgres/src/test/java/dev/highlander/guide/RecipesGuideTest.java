@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -48,6 +49,7 @@ class RecipesGuideTest {
     private final PGSimpleDataSource database = new PGSimpleDataSource();
     private final BlockingQueue<Term> terms = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> published = new LinkedBlockingQueue<>();
+    private final List<Thread> relays = new ArrayList<>();
 
     @BeforeEach
     void createTables() throws Exception {
@@ -59,7 +61,8 @@ class RecipesGuideTest {
     }
 
     @AfterEach
-    void dropDatabase() {
+    void dropDatabase() throws InterruptedException {
+        stopRelays();
         PostgresServer.shared(18).dropDatabase(database.getDatabaseName());
     }
 
@@ -81,11 +84,11 @@ class RecipesGuideTest {
         Term newer = nextTerm(highlander, locks, time);
         OutboxRelay relay = new OutboxRelay(database, (id, message) -> published.add(message));
 
-        FutureTask<Void> run = run(relay, newer);
         execute("insert into outbox (message) values ('first'), ('second')");
+        run(relay, newer);
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("first");
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("second");
-        run.cancel(true);
+        stopRelays();
 
         execute("insert into outbox (message) values ('third')");
         assertThatThrownBy(() -> relay.run(older)).hasMessageContaining("Another node has taken over");
@@ -110,12 +113,11 @@ class RecipesGuideTest {
                 }),
                 older);
         assertThat(frozen.await(2, TimeUnit.MINUTES)).isTrue();
-        FutureTask<Void> second = run(new OutboxRelay(database, (id, message) -> published.add(message)), newer);
+        run(new OutboxRelay(database, (id, message) -> published.add(message)), newer);
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("hello");
         resumed.countDown();
 
         assertThatThrownBy(() -> first.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
-        second.cancel(true);
     }
 
     @Test
@@ -167,13 +169,23 @@ class RecipesGuideTest {
         return terms.take();
     }
 
-    private static FutureTask<Void> run(OutboxRelay relay, Term term) {
+    private FutureTask<Void> run(OutboxRelay relay, Term term) {
         FutureTask<Void> run = new FutureTask<>(() -> {
             relay.run(term);
             return null;
         });
-        new Thread(run, "relay " + term.token()).start();
+        Thread thread = new Thread(run, "relay " + term.token());
+        relays.add(thread);
+        thread.start();
         return run;
+    }
+
+    /** Waits for their end, because an interrupted relay finishes its step and may take one more message. */
+    private void stopRelays() throws InterruptedException {
+        relays.forEach(Thread::interrupt);
+        for (Thread relay : relays) {
+            relay.join();
+        }
     }
 
     private void execute(String sql) throws SQLException {
