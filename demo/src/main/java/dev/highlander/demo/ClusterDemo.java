@@ -149,10 +149,11 @@ final class ClusterDemo {
             ClusterLocks locks = (quorum > 0 ? builder.quorum(quorum) : builder).join(cluster);
             AtomicInteger receipts = new AtomicInteger();
             var unused = locks.listenToOverlaps(overlap -> receipt(place.name, receipts, overlap));
-            Highlander highlander =
-                    Highlander.with(locks).whenStuck(WhenStuck.REPORT).withoutShutdownHook();
+            Highlander highlander = Highlander.with(locks)
+                    .whenStuck(WhenStuck.REPORT)
+                    .withoutShutdownHook()
+                    .listener(this::changed);
             Singleton job = highlander.start(highlander.task("job", term -> new CountDownLatch(1).await()));
-            var unusedAsWell = job.listen(this::changed);
             members.add(new Member(place, locks, job, receipts));
         }
         boolean unused = awaitThat(() -> members.stream().allMatch(member -> member.locks.members() == NODES));

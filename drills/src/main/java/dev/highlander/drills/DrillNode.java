@@ -5,6 +5,7 @@ import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.Transition;
 import dev.highlander.WhenStuck;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
@@ -67,18 +68,23 @@ public final class DrillNode {
 
     private void run(Locks locks) throws InterruptedException {
         Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
+        if (!arguments.mode().isIdle()) {
+            highlander = highlander.listener(this::tell);
+        }
         List<Singleton> singletons = new ArrayList<>();
         for (int i = 0; i < arguments.keys(); i++) {
-            Singleton singleton = highlander.start(child(highlander, "job-" + i));
-            if (!arguments.mode().isIdle()) {
-                var unused = singleton.listen(this::tell);
-            }
-            singletons.add(singleton);
+            singletons.add(highlander.start(child(highlander, "job-" + i)));
         }
-        var unused = locks.listen(stages::tell);
-        stages.tell(locks.condition());
+        synchronized (this) { // A newer condition is told after this one.
+            var unused = locks.listen(this::tellCondition);
+            tellCondition(locks.condition());
+        }
         Orders.obey(order -> singletons.forEach(singleton -> singleton.stepDown(STAND_ASIDE)));
         new CountDownLatch(1).await();
+    }
+
+    private synchronized void tellCondition(Condition condition) {
+        stages.tell(condition);
     }
 
     private void tell(Transition transition) {

@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -166,6 +165,12 @@ public final class Run {
         if (metrics != null) {
             highlander = highlander.listener(metrics.listener());
         }
+        // Before the start, because a free key is granted at once.
+        highlander = highlander.listener(account);
+        if (page != null) {
+            highlander = highlander.listener(page);
+        }
+        options.hook.ifPresent(hook -> hook.begin(key, locks.node().name()));
         Singleton started = highlander.start(
                 key,
                 highlander
@@ -173,31 +178,29 @@ public final class Run {
                         .restart(options.child.restart())
                         .shutdown(options.child.shutdown()));
         singleton = started;
-        var unused = started.listen(account);
         if (page != null) {
-            var unusedAsWell = started.listen(page);
             page.standstill(started::standstill);
         }
         account.begin();
-        options.hook.ifPresent(hook -> hook.begin(key, locks.node().name()));
-        StatusPage shown = page;
-        Consumer<Condition> hear = condition -> {
-            if (!gaveUp) { // what an attempt that is called off says comes too late
-                account.condition(condition);
-            }
-            if (shown != null) {
-                shown.condition(condition);
-            }
-            options.manager.condition(condition);
-            firstConnection.condition(condition);
-        };
-        var unusedToo = locks.listen(hear);
-        hear.accept(locks.condition());
+        var unused = locks.listen(condition -> hear(condition, account, firstConnection));
+        hear(locks.condition(), account, firstConnection);
         firstConnection.begin();
         if (options.job.ifFree()) {
             ifFree.watch(locks, key, started);
         }
         return started;
+    }
+
+    /** Synchronized, so that the condition which {@link #start} has read can't overwrite a newer one. */
+    private synchronized void hear(Condition condition, RunNarrator account, FirstConnection firstConnection) {
+        if (!gaveUp) { // what an attempt that is called off says comes too late
+            account.condition(condition);
+        }
+        if (page != null) {
+            page.condition(condition);
+        }
+        options.manager.condition(condition);
+        firstConnection.condition(condition);
     }
 
     private static GivenUp taken(String why) {

@@ -1,0 +1,114 @@
+package dev.highlander.cli.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.cli.log.LogFormat;
+import dev.highlander.cli.log.Narrator;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.LocalLocks;
+import dev.highlander.lock.Locks;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.lang.reflect.Proxy;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A run began to listen only after it had claimed its key. If its thread paused in between, the command ran, but the log
+ * did not say so, {@code /ready} answered 503 for ever, and the script of {@code --on-change} heard "waiting" last.
+ */
+@DisabledOnOs(OS.WINDOWS)
+class LateListenersTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String STARTER = "starter of the run";
+
+    private final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    private volatile boolean claimed;
+
+    @Test
+    void all_hear_of_a_command_that_starts_while_the_thread_of_the_run_pauses(@TempDir Path directory)
+            throws Exception {
+        Path changes = directory.resolve("changes");
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        Narrator narrator = new Narrator(new PrintStream(log, true), false, LogFormat.TEXT, Map.of());
+        Launch launch = new Launch(List.of("job"), List.of("job"), Set.of(), "");
+        ChangeHook hook = new ChangeHook("echo $HIGHLANDER_CHANGE >>" + changes, launch, narrator);
+        StubCommand command = new StubCommand();
+        Run run = new Run(
+                pausingAfterTheClaim(LocalLocks.open(directory.resolve("locks"))),
+                Key.of("job"),
+                hook.around(term -> command),
+                new Run.Options(
+                        new ChildOptions(),
+                        new JobOptions(),
+                        Optional.of(hook),
+                        Optional.empty(),
+                        new ServiceManager(Map.of(), narrator),
+                        null),
+                launch,
+                narrator);
+        FutureTask<Integer> status = new FutureTask<>(() -> run.run(Duration.ZERO));
+
+        new Thread(status, STARTER).start();
+        try {
+            await().atMost(PATIENCE)
+                    .until(() -> log.toString(Charset.defaultCharset()).contains("running job"));
+            await("the pause").atMost(PATIENCE).until(() -> resumed.getNumberOfDependents() > 0);
+        } finally {
+            resumed.complete(null);
+            command.end.complete(Exit.completed().withStatus(0));
+        }
+
+        assertThat(status).succeedsWithin(PATIENCE).isEqualTo(0);
+        assertThat(Files.readAllLines(changes)).containsExactly("waiting", "started", "ended");
+    }
+
+    private Locks pausingAfterTheClaim(Locks real) {
+        Time time = watch(
+                Time.class, real.time(), (method, result) -> result instanceof Agenda one ? pausing(one) : result);
+        return watch(Locks.class, real, (method, result) -> {
+            if (method.equals("claim")) {
+                claimed = true;
+            }
+            return method.equals("time") ? time : result;
+        });
+    }
+
+    /** The starter waits for the work that it hands over, and pauses if that has claimed the key. */
+    private Agenda pausing(Agenda real) {
+        return watch(Agenda.class, real, (method, result) -> {
+            if (method.equals("execute") && Thread.currentThread().getName().equals(STARTER) && !resumed.isDone()) {
+                CompletableFuture.runAsync(() -> {}, real::execute).join();
+                if (claimed) {
+                    resumed.join();
+                }
+            }
+            return result;
+        });
+    }
+
+    /** {@code after} gets the name and the result of each call, and returns what the caller gets. */
+    private static <T> T watch(Class<T> type, T real, BiFunction<String, Object, Object> after) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> after.apply(method.getName(), method.invoke(real, arguments))));
+    }
+}
