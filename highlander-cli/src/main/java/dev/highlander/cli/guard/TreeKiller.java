@@ -51,26 +51,26 @@ final class TreeKiller {
      * @param known what {@link #inside} has found of its namespace while the command ran
      */
     static void kill(KillTarget target, List<ProcessHandle> known) {
-        List<ProcessHandle> inside = killCommand(target, known);
+        Set<ProcessHandle> killed = new LinkedHashSet<>(killCommand(target, known));
         boolean unused = killGroup(target);
         int empty = 0;
         for (int looks = 0; empty < EMPTY_LOOKS; looks++) {
-            boolean found = killCarriers(target);
+            boolean found = killCarriers(target, killed);
             found |= killGroup(target);
             empty = found ? 0 : empty + 1;
             if (looks > HASTY_LOOKS && empty == 0) {
                 LockSupport.parkNanos(looks < PATIENT_LOOKS ? PAUSE_NANOS : LONG_PAUSE_NANOS);
             }
         }
-        // A namespace is empty when its first process is gone: it is the last.
-        while (inside.stream().anyMatch(MarkedProcesses::lives)) {
+        // No look finds the first process of a namespace, or a descendant whose parent is dead.
+        while (killed.stream().anyMatch(MarkedProcesses::lives)) {
             LockSupport.parkNanos(FIRST_LOOK_NANOS);
         }
     }
 
     /**
      * Before anything is looked for, since the command may write until it is dead. Only where nothing else leads to what it has
-     * started are its children looked for, as long as it lives. Returns what is known of its namespace, if it has one.
+     * started are its children looked for, as long as it lives. Returns those children, or what is known of its namespace.
      */
     private static List<ProcessHandle> killCommand(KillTarget target, List<ProcessHandle> known) {
         ProcessHandle command = target.command().isPresent()
@@ -88,7 +88,7 @@ final class TreeKiller {
                 isHeld(target) ? List.of() : command.descendants().toList();
         command.destroyForcibly();
         rest.forEach(ProcessHandle::destroyForcibly);
-        return List.of();
+        return rest;
     }
 
     /**
@@ -150,8 +150,8 @@ final class TreeKiller {
         return target.group() != null || !target.mark().isEmpty();
     }
 
-    /** With what descends from them, where nothing else leads to it. */
-    private static boolean killCarriers(KillTarget target) {
+    /** With what descends from them, where nothing else leads to it. Adds them to {@code killed}. */
+    private static boolean killCarriers(KillTarget target, Set<ProcessHandle> killed) {
         try {
             Set<ProcessHandle> carriers = new LinkedHashSet<>(withLimit(target));
             carriers.forEach(ProcessHandle::destroyForcibly); // the environment of a busy process can take long to read
@@ -160,6 +160,7 @@ final class TreeKiller {
                 Set.copyOf(carriers).forEach(one -> one.descendants().forEach(carriers::add));
             }
             carriers.forEach(ProcessHandle::destroyForcibly);
+            killed.addAll(carriers);
             return !carriers.isEmpty();
         } catch (IOException e) {
             LockSupport.parkNanos(PAUSE_NANOS);

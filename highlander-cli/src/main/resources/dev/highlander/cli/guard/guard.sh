@@ -187,8 +187,7 @@ remove_group() {
   fi
 }
 
-# A namespace is empty when its first process is gone: it is the last.
-await_first() {
+await_end() {
   while lives "$1"; do
     nap 1
   done
@@ -222,6 +221,7 @@ kill_command() {
   else
     tree=
     add_tree "$command"
+    doomed="$doomed$tree"
   fi
   kill -KILL $tree
   command=
@@ -250,6 +250,7 @@ sweep() {
         tree=
         add_tree "$sweep_found"
         sweep_pids="$sweep_pids$tree"
+        doomed="$doomed$tree"
       else
         sweep_pids="$sweep_pids $sweep_found"
       fi
@@ -267,9 +268,12 @@ sweep() {
       sweep_empty=$((sweep_empty + 1))
     fi
   done
-  for sweep_first in $first; do
-    await_first "$sweep_first"
+  # A namespace is empty when its first process is gone: it is the last. The doomed were found by their parents, so no
+  # pass sees them again.
+  for sweep_last in $first $doomed; do
+    await_end "$sweep_last"
   done
+  doomed=
 }
 
 # Ends the timer $1, and its sleep first. That would be left to process 1 otherwise, and stay a zombie for ever where this is
@@ -354,7 +358,7 @@ if ! [ -r /proc/uptime ]; then
 fi
 echo able
 
-due='' timer='' command='' starting='' started='' group='' wrapper='' namespace='' first=''
+due='' timer='' command='' starting='' started='' group='' wrapper='' namespace='' first='' doomed=''
 read -r cookie || exit 0
 
 obey() {
