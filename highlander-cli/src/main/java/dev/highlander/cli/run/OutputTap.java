@@ -15,6 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 final class OutputTap {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final long POLL_NANOS = 2_000_000L;
+    /** About two seconds. What a dead command has left in its pipe is read in far less, even on a busy machine. */
+    private static final int POLLS_WHILE_READING = 1000;
 
     private final InputStream from;
     private final OutputStream to;
@@ -69,18 +71,11 @@ final class OutputTap {
      */
     void drain(long patienceNanos) {
         long end = System.nanoTime() + patienceNanos;
+        // The stream can't be asked whether it is empty: available() waits for the thread that reads.
         int idle = 0;
-        while (!over.isDone() && idle < 5 && System.nanoTime() - end < 0) {
-            idle = reading && isEmpty() ? idle + 1 : 0;
+        while (!over.isDone() && idle < POLLS_WHILE_READING && System.nanoTime() - end < 0) {
+            idle += reading ? 1 : 0;
             LockSupport.parkNanos(POLL_NANOS);
-        }
-    }
-
-    private boolean isEmpty() {
-        try {
-            return from.available() == 0;
-        } catch (IOException e) {
-            return true; // closed
         }
     }
 

@@ -13,6 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class OutputTapTest {
     private static final long BRIEF = 50_000_000L;
@@ -73,13 +75,21 @@ class OutputTapTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void the_end_does_not_wait_for_a_stream_that_stays_open() throws Exception {
-        OutputTap tap = tap(taken);
-        say("last words");
+        // A real process, because its stream answers no question while somebody reads it.
+        Process stays = new ProcessBuilder("sh", "-c", "echo ready; exec cat").start();
+        try {
+            OutputTap tap = new OutputTap(stays.getInputStream(), taken, "ready");
+            tap.start("test");
+            tap.seen().toCompletableFuture().get(120, TimeUnit.SECONDS);
 
-        tap.drain(OutputTap.forEver());
+            CompletableFuture.runAsync(() -> tap.drain(OutputTap.forEver())).get(120, TimeUnit.SECONDS);
 
-        assertThat(taken.toString(StandardCharsets.UTF_8)).isEqualTo("last words");
+            assertThat(taken.toString(StandardCharsets.UTF_8)).isEqualTo("ready\n");
+        } finally {
+            stays.toHandle().destroyForcibly();
+        }
     }
 
     @Test
