@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -93,9 +92,8 @@ class LauncherTest {
         builder.environment().put("JAVA_HOME", jdk.toString());
         builder.environment().put("HIGHLANDER_CACHE", "");
         builder.environment().putAll(given);
-        Process process = builder.start();
-        process.getOutputStream().write("typed".getBytes(StandardCharsets.UTF_8));
-        process.getOutputStream().close();
+        Path in = Files.writeString(Files.createTempFile(temp, "in", ""), "typed");
+        Process process = builder.redirectInput(in.toFile()).start();
         assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();
         return new Ended(process.exitValue(), Files.readString(out.toPath()), Files.readString(err.toPath()));
     }

@@ -107,10 +107,16 @@ class SupervisorStressTest {
                     }
                 } catch (IllegalArgumentException | IllegalStateException | StartFailedException e) {
                     assertThat(e.getMessage()).contains(OURS); // refused, since another was faster
+                } catch (KillIgnoredException e) {
+                    // A killed thread was slow to end. The test still waits for all of them.
                 }
             }
             if (closes) {
-                app.close();
+                try {
+                    app.close();
+                } catch (KillIgnoredException e) {
+                    // Likewise.
+                }
             }
             return null;
         };

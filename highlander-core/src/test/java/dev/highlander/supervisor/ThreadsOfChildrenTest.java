@@ -236,14 +236,23 @@ class ThreadsOfChildrenTest {
             ChildSpec service = service("service", death).restart(Restart.NEVER);
             IllegalStateException third = new IllegalStateException("its connection was reset");
             try (Supervisor app = oneForOne(grumbles, dies, service).start()) {
-                assertThat(logged.poll(120, SECONDS)).isSameAs(first);
+                awaitLogged(logged, first);
                 death.completeExceptionally(third);
-                assertThat(logged.poll(120, SECONDS)).isSameAs(third);
+                awaitLogged(logged, third);
                 assertThat(app.ended()).isNotNull();
             }
-            assertThat(logged.poll(120, SECONDS)).isSameAs(second);
+            awaitLogged(logged, second);
         } finally {
             log.removeHandler(listener);
         }
+    }
+
+    /** Skips others, because the supervisor of an earlier test may still be logging. */
+    private static void awaitLogged(BlockingQueue<Throwable> logged, Throwable wanted) throws InterruptedException {
+        Throwable next;
+        do {
+            next = logged.poll(120, SECONDS);
+        } while (next != null && !next.equals(wanted));
+        assertThat(next).isSameAs(wanted);
     }
 }

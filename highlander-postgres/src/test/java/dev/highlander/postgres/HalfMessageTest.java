@@ -3,6 +3,7 @@ package dev.highlander.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -94,12 +96,13 @@ final class HalfMessageTest {
         CountDownLatch idle = new CountDownLatch(1);
         locks.listenToChecks(check -> idle.countDown());
         assertThat(idle.await(120, TimeUnit.SECONDS)).isTrue();
+        CompletableFuture<String> code = Nodes.nextProblem(locks).thenApply(Problem::code);
         proxy.halve("0001");
 
         nodes.execute("select pg_notify('" + Channels.channel(nodes.namespace) + "', 'free 0000000000000001')");
 
         assertThat(proxy.awaitHalf()).isTrue();
-        assertThat(Nodes.awaitProblem(locks).code()).isEqualTo("UNREACHABLE");
+        assertThat(code).succeedsWithin(Nodes.PATIENCE).isEqualTo("UNREACHABLE");
         Nodes.awaitReady(locks);
     }
 

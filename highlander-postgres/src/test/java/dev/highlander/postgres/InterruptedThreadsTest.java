@@ -3,10 +3,11 @@ package dev.highlander.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Condition.Problem;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,8 +36,9 @@ final class InterruptedThreadsTest {
             session.interrupt();
             caller.interrupt();
             await().atMost(Nodes.PATIENCE).until(() -> !caller.isInterrupted());
+            CompletableFuture<Problem> ended = Nodes.nextProblem(locks);
             nodes.terminate(name);
-            var unused = Nodes.await(locks, condition -> condition.phase() != Phase.READY);
+            assertThat(ended).succeedsWithin(Nodes.PATIENCE);
             session.interrupt();
 
             Nodes.awaitReady(locks);

@@ -2,6 +2,7 @@ package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -254,6 +256,8 @@ class LifelineTest {
             assertThat(answers(socket, run, 1)).isTrue();
 
             signal("STOP", process.pid());
+            Path stat = Path.of("/proc/" + process.pid() + "/stat");
+            await().atMost(Nodes.PATIENCE).until(() -> Files.readString(stat).contains(") T "));
             socket.getOutputStream().write(challenge(2));
             Socket whileFrozen = dial(where);
             whileFrozen.getOutputStream().write(challenge(3));

@@ -8,6 +8,7 @@ import dev.highlander.Term;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
@@ -90,6 +91,13 @@ final class Nodes implements AutoCloseable {
 
     PostgresLocks openSteady(String node) {
         return open(builder(node).lease(STEADY_LEASE));
+    }
+
+    /** For a problem that passes by itself: call this before you cause it. */
+    static CompletableFuture<Problem> nextProblem(PostgresLocks locks) {
+        CompletableFuture<Problem> next = new CompletableFuture<>();
+        locks.listen(condition -> condition.problem().ifPresent(next::complete));
+        return next;
     }
 
     Singleton start(PostgresLocks on, Key key) {

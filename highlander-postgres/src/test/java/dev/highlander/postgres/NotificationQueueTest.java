@@ -96,8 +96,9 @@ final class NotificationQueueTest {
     }
 
     @Test
+    @Tag("thorough")
     void when_it_is_full_nothing_starts_until_there_is_room() throws Exception {
-        startRelayAndListener(Nodes.LEASE);
+        startRelayAndListener(Nodes.STEADY_LEASE);
         try {
             fill(2);
         } catch (SQLException e) {

@@ -102,6 +102,8 @@ final class OwnLockTest {
             assertThat(heard.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                     .containsSubsequence("clean " + key + " " + turn, "free " + key, "mark " + turn);
         }
+        // The server ends a closed session a little later, and the next test wants the lock at once.
+        sessions.get(0).createStatement().execute("select pg_advisory_unlock_all()");
     }
 
     @ParameterizedTest

@@ -56,11 +56,12 @@ final class PostgresDirectoryTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_holder_that_does_not_answer_is_shown_by_what_the_server_knows() throws Exception {
         try (SilentProxy proxy = new SilentProxy(nodes.server.port())) {
             String url = "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?"
                     + nodes.server.url().replaceFirst(".*\\?", "");
-            nodes.start(nodes.open(nodes.builder("frozen").url(url)), Key.of("relay"));
+            nodes.start(nodes.open(nodes.builder("frozen").url(url).lease(Nodes.STEADY_LEASE)), Key.of("relay"));
             nodes.awaitStart();
             proxy.fallSilent();
 

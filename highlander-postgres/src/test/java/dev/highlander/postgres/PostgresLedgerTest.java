@@ -90,13 +90,20 @@ final class PostgresLedgerTest {
         assertThat(claim(open("cold", SHORT), KEY).awaitSettle()).isGreaterThan(SOON);
     }
 
+    /** Withdraws the claim, too. Otherwise the key may be granted again before the node is closed. */
+    private Hold runOnceAndClose(PostgresLocks node) throws Exception {
+        Claims claims = claim(node, KEY);
+        Hold hold = claims.awaitStartable();
+        claims.end();
+        node.close();
+        return hold;
+    }
+
     @Test
     void a_node_that_comes_after_a_clean_end_starts_at_once_though_it_has_heard_nothing() throws Exception {
         openLongAgo();
         PostgresLocks first = open("first", LONG);
-        Hold one = claim(first, KEY).awaitStartable();
-        one.release();
-        first.close();
+        Hold one = runOnceAndClose(first);
 
         Hold two = claim(open("second", LONG), KEY).awaitStartable();
 
@@ -137,8 +144,7 @@ final class PostgresLedgerTest {
     void a_clean_end_in_another_history_of_the_server_is_none() throws Exception {
         openLongAgo();
         PostgresLocks first = open("first", LONG);
-        claim(first, KEY).awaitStartable().release();
-        first.close();
+        runOnceAndClose(first);
         nodes.execute("update " + table.sql() + " set timeline = timeline + 1 where objsubid <> 0");
 
         assertThat(claim(open("second", SHORT), KEY).awaitSettle()).isGreaterThan(SOON);
@@ -159,9 +165,7 @@ final class PostgresLedgerTest {
     void in_another_history_it_is_not_open_any_more_and_tokens_go_on() throws Exception {
         openLongAgo();
         PostgresLocks first = open("first", SHORT);
-        Hold one = claim(first, KEY).awaitStartable();
-        one.release();
-        first.close();
+        runOnceAndClose(first);
         // As after a restored dump: another system, where transactions and timelines begin again.
         nodes.execute("update " + table.sql()
                 + " set system_id = 1, timeline = 7, token = 6::bigint << 44 where objsubid = 0");
@@ -364,10 +368,8 @@ final class PostgresLedgerTest {
                 .contains(table.name(), "highlander schema", "--grant-to " + role, "[LEDGER_MISSING]");
 
         List<String> statements = PostgresLedger.schema(nodes.namespace, "public", SHORT, List.of(role));
-        for (String statement : statements) {
-            nodes.execute(statement);
-        }
-        nodes.execute("revoke delete on " + table.sql() + " from " + role);
+        // In one transaction, so that the node is not admitted before the privilege is revoked.
+        nodes.execute(String.join(";\n", statements) + ";\nrevoke delete on " + table.sql() + " from " + role);
         Nodes.await(
                 least,
                 condition -> condition

@@ -30,6 +30,7 @@ final class StandbyAwayTest {
                     .atMost(Nodes.PATIENCE)
                     .until(() -> Files.readString(server.logFile()).contains(": select (("));
             server.setting("synchronous_standby_names", "away");
+            nodes.execute("checkpoint"); // Commits wait only once the checkpointer has read the setting.
 
             first.close();
 

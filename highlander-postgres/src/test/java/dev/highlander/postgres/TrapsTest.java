@@ -67,7 +67,9 @@ final class TrapsTest {
             assertThatThrownBy(() -> byHand.createStatement().execute("select pg_advisory_lock(770077)"))
                     .isInstanceOf(SQLException.class);
             assertThat(byHand.isClosed()).isTrue();
-            assertThat(nodes.ask(waiters)).as("waits for a client that is gone").isEqualTo("1");
+            await("waits for a client that is gone")
+                    .atMost(Nodes.PATIENCE)
+                    .until(() -> nodes.ask(waiters).equals("1"));
             String url = "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?"
                     + nodes.server.url().replaceFirst(".*\\?", "");
             PostgresLocks locks = nodes.open(nodes.builder("trap-waits").url(url));
@@ -278,7 +280,7 @@ final class TrapsTest {
         CompletableFuture<Singleton> started = new CompletableFuture<>();
         CountDownLatch enough = new CountDownLatch(1);
         Thread user = virtual(() -> {
-            started.complete(nodes.start(nodes.open("trap-virtual"), KEY));
+            started.complete(nodes.start(nodes.openSteady("trap-virtual"), KEY));
             awaitQuietly(enough);
         });
         started.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);

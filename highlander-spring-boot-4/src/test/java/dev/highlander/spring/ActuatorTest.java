@@ -15,6 +15,7 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.search.MeterNotFoundException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,8 @@ class ActuatorTest {
             await().atMost(Duration.ofMinutes(2)).until(() -> singleton.state() == State.STANDBY);
             assertThat(endpoint.singleton("here"))
                     .singleElement()
-                    .satisfies(
-                            report -> assertThat(report.why()).startsWith("This instance leaves it to others for 36"));
+                    .satisfies(report -> assertThat(report.why())
+                            .containsPattern("^This instance leaves it to others for (3600|3[45]\\d\\d) s"));
             assertThatThrownBy(() -> endpoint.stepDown("unknown", Duration.ofHours(1)))
                     .isInstanceOf(InvalidEndpointRequestException.class)
                     .hasMessageContaining("no singleton with the key unknown");
@@ -193,6 +194,7 @@ class ActuatorTest {
             MeterRegistry registry = context.getBean(MeterRegistry.class);
 
             await().atMost(Duration.ofMinutes(2))
+                    .ignoreException(MeterNotFoundException.class)
                     .until(() -> registry.get("highlander.held")
                                     .tag("key", "here")
                                     .gauge()

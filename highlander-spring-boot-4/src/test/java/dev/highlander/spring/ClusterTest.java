@@ -13,6 +13,7 @@ import dev.highlander.spring.HighlanderProperties.Cluster.Detection;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,19 +35,12 @@ class ClusterTest {
         ConfigurableApplicationContext first = instance("first", ports.get(0), ports);
         try (ConfigurableApplicationContext second = instance("second", ports.get(1), ports)) {
             assertThat(second.getBean(Locks.class)).isInstanceOf(ClusterLocks.class);
-            await().atMost(PATIENCE)
-                    .until(() -> relay(first).term().isPresent()
-                            != relay(second).term().isPresent());
-            boolean firstRuns = relay(first).term().isPresent();
-            ConfigurableApplicationContext runs = firstRuns ? first : second;
-            ConfigurableApplicationContext standsBy = firstRuns ? second : first;
             awaitBoth(first, second);
-            HighlanderEndpoint endpoint = endpoint(standsBy);
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(endpoint.singleton("relay"))
-                            .singleElement()
-                            .satisfies(report -> assertThat(report.why())
-                                    .isEqualTo((firstRuns ? "first" : "second") + " holds the key.")));
+            ConfigurableApplicationContext runs = await().atMost(PATIENCE)
+                    .until(
+                            () -> runsBeside(first, second) ? first : runsBeside(second, first) ? second : null,
+                            Objects::nonNull);
+            ConfigurableApplicationContext standsBy = runs.equals(first) ? second : first;
             assertThat(standsBy.getBean(LocksHealth.class).report().up()).isTrue();
 
             runs.close();
@@ -64,6 +58,14 @@ class ClusterTest {
                 .containsExactly(Arrays.stream(dev.highlander.cluster.Detection.values())
                         .map(Enum::name)
                         .toArray(String[]::new));
+    }
+
+    /** Whether only {@code holder} runs the relay, and {@code standby} says so. */
+    private static boolean runsBeside(ConfigurableApplicationContext holder, ConfigurableApplicationContext standby) {
+        String expected = holder.getBean(Locks.class).node().name() + " holds the key.";
+        return relay(holder).term().isPresent()
+                && relay(standby).term().isEmpty()
+                && endpoint(standby).singleton("relay").get(0).why().equals(expected);
     }
 
     private static void awaitBoth(ConfigurableApplicationContext... contexts) {

@@ -125,6 +125,7 @@ class LifecycleTest {
 
     @Test
     void an_application_without_a_server_lives_for_as_long_as_it_stands_by() {
+        await().atMost(Duration.ofMinutes(2)).until(() -> keepingAlive().isEmpty()); // of an earlier test
         FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.DEFAULT);
         Fakes.on(locks)
                 .withBean(Ran.class, () -> ran)

@@ -45,14 +45,15 @@ class OtherDatabaseTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_database_server_runs_a_singleton_on_one_instance_at_a_time() throws Exception {
         Server server = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
         try {
             String url = "jdbc:h2:tcp://localhost:" + server.getPort() + "/mem:books;DB_CLOSE_DELAY=-1";
-            application(pool(url)).run(first -> {
+            application(pool(url)).withPropertyValues("highlander.lease=8s").run(first -> {
                 assertThat(first.getBean(Locks.class)).isInstanceOf(JdbcLocks.class);
                 assertThat(ran.next()).isEqualTo("relay began");
-                application(pool(url)).run(second -> {
+                application(pool(url)).withPropertyValues("highlander.lease=8s").run(second -> {
                     assertThat(holderSeenBy(second)).isPresent();
                     assertThat(ran.isEmpty()).isTrue();
 

@@ -565,17 +565,21 @@ class ScheduledTest {
     @ClusterSingleton("jobs")
     static class Busy extends Job {
         private final CountDownLatch end = new CountDownLatch(1);
+        private volatile boolean slowRuns;
 
         @Scheduled(fixedRate = 10)
         @Scheduled(fixedRate = 10)
         void slow() throws InterruptedException {
             tell("slow");
+            slowRuns = true;
             end.await();
         }
 
         @Scheduled(initialDelay = 100, fixedRate = 10)
         void other() {
-            tell("other");
+            if (slowRuns) {
+                tell("other");
+            }
         }
     }
 

@@ -123,8 +123,8 @@ class SingletonBeansTest {
                 .withBean(Fails.class, () -> new Fails(ran, new AtomicInteger()))
                 .withPropertyValues("highlander.backoff.first=10ms", "highlander.backoff.longest=20ms")
                 .run(context -> {
-                    assertThat(List.of(ran.next(), ran.next(), ran.next()))
-                            .containsExactlyInAnyOrder("fails", "fails", "fails once");
+                    assertThat(List.of(ran.next(), ran.next(), ran.next(), ran.next()))
+                            .containsExactlyInAnyOrder("fails", "fails", "again began", "fails once");
                     await().atMost(Duration.ofMinutes(2))
                             .until(() -> keys(context.getBean(Highlander.class)).equals(List.of("again")));
                 });

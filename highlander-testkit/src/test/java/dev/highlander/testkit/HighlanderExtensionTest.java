@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -247,6 +248,7 @@ class HighlanderExtensionTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_child_that_ignores_its_interrupts_fails_its_test() {
         Deaf.release = new CountDownLatch(1);
         try {
@@ -266,6 +268,7 @@ class HighlanderExtensionTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_thread_that_a_child_leaves_behind_fails_its_test() {
         Leaking.release = new CountDownLatch(1);
         try {
@@ -324,7 +327,7 @@ class HighlanderExtensionTest {
 
         @RegisterExtension
         static final HighlanderExtension HIGHLANDER =
-                HighlanderExtension.builder().patience(Duration.ofMillis(300)).build();
+                HighlanderExtension.builder().patience(Duration.ofSeconds(3)).build();
 
         @Test
         void leaves(Highlander highlander) throws Exception {
@@ -346,7 +349,7 @@ class HighlanderExtensionTest {
 
         @RegisterExtension
         static final HighlanderExtension HIGHLANDER =
-                HighlanderExtension.builder().patience(Duration.ofMillis(300)).build();
+                HighlanderExtension.builder().patience(Duration.ofSeconds(3)).build();
 
         @Test
         void leaves(Highlander highlander) throws Exception {

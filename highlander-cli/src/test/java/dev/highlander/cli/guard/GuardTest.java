@@ -149,7 +149,9 @@ class GuardTest {
         first.awaitOut("up");
         Wrapper second = tree("node-b");
         second.awaitErr("standing by");
-        second.guard().destroyForcibly();
+        ProcessHandle guard = second.guard();
+        guard.destroyForcibly();
+        guard.onExit().get(120, TimeUnit.SECONDS);
 
         first.signal("TERM");
 

@@ -179,7 +179,7 @@ class StreamTest {
         Wrapper run = terminal(
                 arguments(
                         "--grace",
-                        "3s",
+                        "50s",
                         "--",
                         "sh",
                         "-c",
