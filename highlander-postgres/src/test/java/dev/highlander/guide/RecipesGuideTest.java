@@ -85,7 +85,7 @@ class RecipesGuideTest {
         OutboxRelay relay = new OutboxRelay(database, (id, message) -> published.add(message));
 
         execute("insert into outbox (message) values ('first'), ('second')");
-        run(relay, newer);
+        var unused = run(relay, newer);
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("first");
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("second");
         stopRelays();
@@ -113,7 +113,7 @@ class RecipesGuideTest {
                 }),
                 older);
         assertThat(frozen.await(2, TimeUnit.MINUTES)).isTrue();
-        run(new OutboxRelay(database, (id, message) -> published.add(message)), newer);
+        var unused = run(new OutboxRelay(database, (id, message) -> published.add(message)), newer);
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("hello");
         resumed.countDown();
 
