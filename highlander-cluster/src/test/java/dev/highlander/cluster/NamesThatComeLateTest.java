@@ -52,7 +52,7 @@ class NamesThatComeLateTest {
                 .bind(address + ":" + port)
                 .dns("relay.invalid:" + port)
                 .lookup(this::lookUp)
-                .timings(Loopback.FAST)
+                .detection(Detection.QUICK) // The nodes must merge within 6 s. Loopback.FAST would leave them 1.2 s.
                 .node(Node.named(address))
                 .join(cluster);
         Highlander highlander = Highlander.with(locks).withoutShutdownHook();
