@@ -3,7 +3,7 @@ package dev.highlander.embedded;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -45,8 +45,10 @@ public final class Ports {
         TAKEN.remove(port);
     }
 
+    /** Does not listen: a process that another thread starts meanwhile would keep the socket open for a moment. */
     static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
+        try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
             return true;
         } catch (IOException taken) {

@@ -2,7 +2,9 @@ package dev.highlander.cluster;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +27,7 @@ final class FreePorts {
     private static ServerSocket reserve() {
         for (int port = LOWEST; port < END; port += BLOCK) {
             try {
-                return bind(port);
+                return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
             } catch (IOException e) {
                 // Another JVM has this block.
             }
@@ -37,8 +39,11 @@ final class FreePorts {
     static synchronized List<Integer> of(int count) {
         List<Integer> ports = new ArrayList<>();
         for (int i = 1; i < BLOCK; i++) {
-            try (ServerSocket socket = bind(RESERVATION.getLocalPort() + 1 + (tried++ % (BLOCK - 1)))) {
-                ports.add(socket.getLocalPort());
+            int port = RESERVATION.getLocalPort() + 1 + (tried++ % (BLOCK - 1));
+            try (Socket socket = new Socket()) { // A listener could live on in a process that is being started.
+                socket.setReuseAddress(true);
+                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+                ports.add(port);
             } catch (IOException e) {
                 // This port is in use.
             }
@@ -51,9 +56,5 @@ final class FreePorts {
 
     static int one() {
         return of(1).get(0);
-    }
-
-    private static ServerSocket bind(int port) throws IOException {
-        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 }

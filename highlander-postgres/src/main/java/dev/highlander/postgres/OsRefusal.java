@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +29,13 @@ final class OsRefusal {
         return WORDS != null && Objects.equals(WORDS, e.getMessage());
     }
 
-    /** Connects to a port of this machine at which nobody listens any more. Returns null if that is impossible. */
+    /** Connects to a port of this machine at which nobody listens. Returns null if that is impossible. */
     private static @Nullable String learn() {
         for (int i = 0; i < TRIES; i++) {
             try {
                 int port;
-                try (ServerSocket was = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                try (Socket was = new Socket()) { // A listener could live on in a process that is being started.
+                    was.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                     port = was.getLocalPort();
                 }
                 SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))

@@ -2,13 +2,12 @@ package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -80,10 +79,7 @@ final class RefusalsTest {
 
     @Test
     void a_port_where_nobody_listens() throws Exception {
-        int free;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = socket.getLocalPort();
-        }
+        int free = Ports.take();
 
         PostgresLocks locks = nodes.open(nodes.builder("refused").url("postgres://u@127.0.0.1:" + free + "/d"));
 
