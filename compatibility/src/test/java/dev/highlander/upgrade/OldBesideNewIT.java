@@ -82,9 +82,13 @@ class OldBesideNewIT {
         takeTurns(LockService.files(directory.resolve("locks")), released);
     }
 
+    /**
+     * If a challenge arrives while the released guard ends, the connection is reset, and that proves nothing. With this lease
+     * the challenges are 8 s apart, so the kill comes between two of them.
+     */
     @Test
     void nodes_certify_each_others_death() throws Exception {
-        LockService service = LockService.postgres(database(), "--listen", "ADDRESS", "-v");
+        LockService service = LockService.postgres(database(), "--listen", "ADDRESS", "--lease", "40s", "-v");
         Running holder = node(service, "job", released);
         holder.await(TOKEN);
         for (int i = 0; i < 2; i++) {
