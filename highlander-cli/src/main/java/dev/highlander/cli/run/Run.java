@@ -48,6 +48,9 @@ public final class Run {
     private final Launch launch;
     private final Narrator narrator;
     private final IfFree ifFree = new IfFree();
+    /** Keeps conditions in order. It is not the lock of this run, because a signal must not wait for a listener. */
+    private final Object conditions = new Object();
+
     private @Nullable StatusPage page;
     private @Nullable MetricsPage metrics;
     private volatile boolean gaveUp;
@@ -182,8 +185,10 @@ public final class Run {
             page.standstill(started::standstill);
         }
         account.begin();
-        var unused = locks.listen(condition -> hear(condition, account, firstConnection));
-        hear(locks.condition(), account, firstConnection);
+        synchronized (conditions) { // Otherwise the condition that is read here could overwrite a newer one.
+            var unused = locks.listen(condition -> hear(condition, account, firstConnection));
+            hear(locks.condition(), account, firstConnection);
+        }
         firstConnection.begin();
         if (options.job.ifFree()) {
             ifFree.watch(locks, key, started);
@@ -191,16 +196,17 @@ public final class Run {
         return started;
     }
 
-    /** Synchronized, so that the condition which {@link #start} has read can't overwrite a newer one. */
-    private synchronized void hear(Condition condition, RunNarrator account, FirstConnection firstConnection) {
-        if (!gaveUp) { // what an attempt that is called off says comes too late
-            account.condition(condition);
+    private void hear(Condition condition, RunNarrator account, FirstConnection firstConnection) {
+        synchronized (conditions) {
+            if (!gaveUp) { // what an attempt that is called off says comes too late
+                account.condition(condition);
+            }
+            if (page != null) {
+                page.condition(condition);
+            }
+            options.manager.condition(condition);
+            firstConnection.condition(condition);
         }
-        if (page != null) {
-            page.condition(condition);
-        }
-        options.manager.condition(condition);
-        firstConnection.condition(condition);
     }
 
     private static GivenUp taken(String why) {

@@ -8,12 +8,18 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +70,8 @@ class LateListenersTest {
                         null),
                 launch,
                 narrator);
+        StatusServer server = StatusServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        run.answerAt(server, new Namespace("test"));
         FutureTask<Integer> status = new FutureTask<>(() -> run.run(Duration.ZERO));
 
         new Thread(status, STARTER).start();
@@ -71,6 +79,7 @@ class LateListenersTest {
             await().atMost(PATIENCE)
                     .until(() -> log.toString(Charset.defaultCharset()).contains("running job"));
             await("the pause").atMost(PATIENCE).until(() -> resumed.getNumberOfDependents() > 0);
+            await("/ready").atMost(PATIENCE).until(() -> statusOfReady(server) == 200);
         } finally {
             resumed.complete(null);
             command.end.complete(Exit.completed().withStatus(0));
@@ -78,6 +87,16 @@ class LateListenersTest {
 
         assertThat(status).succeedsWithin(PATIENCE).isEqualTo(0);
         assertThat(Files.readAllLines(changes)).containsExactly("waiting", "started", "ended");
+    }
+
+    private static int statusOfReady(StatusServer server) throws IOException {
+        URI ready = URI.create(server.address() + "/ready");
+        HttpURLConnection connection = (HttpURLConnection) ready.toURL().openConnection();
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
     }
 
     private Locks pausingAfterTheClaim(Locks real) {
