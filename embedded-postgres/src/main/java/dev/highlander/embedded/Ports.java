@@ -45,8 +45,8 @@ public final class Ports {
         TAKEN.remove(port);
     }
 
-    /** Does not listen: a process that another thread starts meanwhile would keep the socket open for a moment. */
-    static boolean isFree(int port) {
+    /** Checks without listening, because a process that another thread starts meanwhile would inherit the listener for a moment. */
+    public static boolean isFree(int port) {
         try (Socket socket = new Socket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));

@@ -72,17 +72,15 @@ class ClusterRunTest {
         Wrapper second = run(secret, 1, PATIENT, "--", "sh", "-c", UNTIL_TERM + "; echo $HIGHLANDER_SECRET");
         second.awaitErr("highlander: job: standing by: node-0 holds the key");
         assertThat(second.out()).isEmpty();
-        await().atMost(Duration.ofMinutes(2))
-                .untilAsserted(
-                        () -> { // A node has one second to answer.
-                            assertThat(outside(secret, "status"))
-                                    .hasSize(2)
-                                    .last()
-                                    .asString()
-                                    .matches("job +running +node-0 .*:" + ports.get(0) + " +node-1");
-                            assertThat(outside(secret, "where", "job", "--only-address"))
-                                    .containsExactly("http://10.0.0.5:8080");
-                        });
+        // A node that does not answer within a second is shown as silent.
+        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+            assertThat(outside(secret, "status"))
+                    .hasSize(2)
+                    .last()
+                    .asString()
+                    .matches("job +running +node-0 .*:" + ports.get(0) + " +node-1");
+            assertThat(outside(secret, "where", "job", "--only-address")).containsExactly("http://10.0.0.5:8080");
+        });
 
         first.kill();
 

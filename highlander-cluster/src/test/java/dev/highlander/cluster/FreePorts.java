@@ -1,10 +1,9 @@
 package dev.highlander.cluster;
 
+import dev.highlander.embedded.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,12 +39,8 @@ final class FreePorts {
         List<Integer> ports = new ArrayList<>();
         for (int i = 1; i < BLOCK; i++) {
             int port = RESERVATION.getLocalPort() + 1 + (tried++ % (BLOCK - 1));
-            try (Socket socket = new Socket()) { // A listener could live on in a process that is being started.
-                socket.setReuseAddress(true);
-                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            if (Ports.isFree(port)) {
                 ports.add(port);
-            } catch (IOException e) {
-                // This port is in use.
             }
             if (ports.size() == count) {
                 return List.copyOf(ports);

@@ -62,7 +62,7 @@ class ClusterTest {
 
     /** Whether only {@code holder} runs the relay, and {@code standby} says so. */
     private static boolean runsBeside(ConfigurableApplicationContext holder, ConfigurableApplicationContext standby) {
-        String expected = holder.getBean(Locks.class).node().name() + " holds the key.";
+        String expected = holder.getEnvironment().getProperty("highlander.node") + " holds the key.";
         return relay(holder).term().isPresent()
                 && relay(standby).term().isEmpty()
                 && endpoint(standby).singleton("relay").get(0).why().equals(expected);

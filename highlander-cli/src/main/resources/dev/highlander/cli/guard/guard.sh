@@ -268,8 +268,7 @@ sweep() {
       sweep_empty=$((sweep_empty + 1))
     fi
   done
-  # A namespace is empty when its first process is gone: it is the last. The doomed were found by their parents, so no
-  # pass sees them again.
+  # No pass finds the first process of a namespace, which dies last, or a killed child whose parent is dead.
   for sweep_last in $first $doomed; do
     await_end "$sweep_last"
   done

@@ -77,7 +77,7 @@ class OutputTapTest {
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void the_end_does_not_wait_for_a_stream_that_stays_open() throws Exception {
-        // A real process, because its stream answers no question while somebody reads it.
+        // A real process, because available() of its stream blocks while another thread reads.
         Process stays = new ProcessBuilder("sh", "-c", "echo ready; exec cat").start();
         try {
             OutputTap tap = new OutputTap(stays.getInputStream(), taken, "ready");
