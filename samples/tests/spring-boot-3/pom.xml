@@ -18,8 +18,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- Drills take a minute. In each build they run on Boot 4 alone, and here with -Pthorough and -Pdrills. -->
-    <tests.without.tag>thorough,boot-4</tests.without.tag>
   </properties>
 
   <dependencyManagement>
@@ -187,20 +185,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>thorough</id>
-      <properties>
-        <tests.with.tag>thorough,boot-4</tests.with.tag>
-        <tests.without.tag></tests.without.tag>
-      </properties>
-    </profile>
-    <profile>
-      <id>drills</id>
-      <properties>
-        <tests.without.tag></tests.without.tag>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
  * Two instances of the sample on a real Postgres: one is killed, one is drained, and the table of what was sent shows who
  * was at work. The server numbers the rows, so a row under a smaller token than an earlier row's is a second copy.
  */
-@Tag("boot-4")
 @Timeout(value = 30, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
 @Tag("thorough")
 class RollingDeployIT {

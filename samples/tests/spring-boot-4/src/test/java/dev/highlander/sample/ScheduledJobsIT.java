@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Instances with five scheduled jobs on a real Postgres. The one that runs them is killed, frozen and drained in turn, or
  * restarted by devtools. The table of runs shows whether a job ran twice at once, or twice for one tick.
  */
-@Tag("boot-4")
 @Timeout(value = 60, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
 @Tag("thorough")
 class ScheduledJobsIT {
