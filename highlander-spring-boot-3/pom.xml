@@ -14,8 +14,7 @@
   <description>What is another class in Spring Boot 3.5 than in other lines of it; without effect in those.</description>
 
   <properties>
-    <test.forks>2</test.forks>
-    <!-- Slow tests that do the same on every line of Boot run on Boot 4 in each build, and here with -Pthorough. -->
+    <!-- Slow tests have the tag "boot-4". They run on Boot 4 in each build, and here with -Pthorough. -->
     <tests.without.tag>thorough,boot-4</tests.without.tag>
   </properties>
 

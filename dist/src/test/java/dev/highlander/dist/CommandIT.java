@@ -85,6 +85,7 @@ class CommandIT {
 
     /** The command has the very stream that highlander was given, so nothing passes through the JVM. */
     @Test
+    @Tag("thorough")
     void a_gigabyte_of_output_needs_no_memory() throws Exception {
         int idle = memory(packaged.builder(words(TELL_MEMORY)));
         int flooded = memory(packaged.builder(words("head -c 1G /dev/zero; " + TELL_MEMORY)));

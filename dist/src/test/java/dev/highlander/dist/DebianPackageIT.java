@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Debian package, unpacked and run from there. */
@@ -44,6 +45,7 @@ class DebianPackageIT {
     }
 
     @Test
+    @Tag("thorough")
     void it_can_be_installed_and_removed() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), "no dpkg here to install it with");
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can install");

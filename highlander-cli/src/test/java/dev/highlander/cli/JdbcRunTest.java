@@ -93,6 +93,7 @@ class JdbcRunTest {
     }
 
     @Test
+    @Tag("thorough")
     void one_of_two_runs_the_command_and_the_other_takes_over() throws Exception {
         giveDriver();
         Wrapper first = run("node-a", "echo up; exec sleep 1000");

@@ -5,8 +5,10 @@ import dev.highlander.embedded.Shutdown;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** On a real Postgres. */
+@Tag("thorough")
 final class PostgresTablesContractTest extends JdbcContract {
     private static PostgresServer server;
 

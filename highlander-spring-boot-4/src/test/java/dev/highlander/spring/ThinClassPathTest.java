@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.BeansException;
@@ -22,6 +23,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** In JVMs of their own: what is absent is absent for all class loaders, and what is loaded is told by the JVM. */
+@Tag("boot-4")
 class ThinClassPathTest {
     /** All that the starter can do without. */
     private static final Pattern OPTIONAL =
