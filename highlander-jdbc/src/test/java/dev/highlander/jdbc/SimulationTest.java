@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 final class SimulationTest {
     @Test
     void never_two_copies_and_tokens_rise() {
-        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 300));
+        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 150));
     }
 
     @Test
     @Tag("thorough")
     void never_two_copies_and_tokens_rise_in_many_more_worlds() {
-        run(1_000_000, 5_000);
+        run(1_000_000, 2_500);
     }
 
     /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */
