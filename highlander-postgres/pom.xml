@@ -117,7 +117,8 @@
   </build>
 
   <profiles>
-    <!-- The same pools and drivers as applications have them. -->
+    <!-- The same pools and drivers as applications have them. These runs mostly wait, so they come first, while other modules
+         use the processors. -->
     <profile>
       <id>thorough</id>
       <build>
@@ -128,6 +129,7 @@
             <executions>
               <execution>
                 <id>pools-hikari-5</id>
+                <phase>process-test-classes</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
@@ -159,6 +161,7 @@
               </execution>
               <execution>
                 <id>pools-boot-3</id>
+                <phase>process-test-classes</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
@@ -190,6 +193,7 @@
               </execution>
               <execution>
                 <id>pools-boot-4</id>
+                <phase>process-test-classes</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
