@@ -117,8 +117,8 @@
   </build>
 
   <profiles>
-    <!-- The same pools and drivers as applications have them. These runs mostly wait, so they come first, while other modules
-         use the processors. -->
+    <!-- Tests with the pool and driver versions that applications use. They mostly wait, so they run first, while other modules
+         keep the processors busy. -->
     <profile>
       <id>thorough</id>
       <build>

@@ -14,7 +14,7 @@
   <description>What is another class in Spring Boot 3.5 than in other lines of it; without effect in those.</description>
 
   <properties>
-    <!-- Slow tests have the tag "boot-4". They run on Boot 4 in each build, and here with -Pthorough. -->
+    <!-- Tests with the tag "boot-4" are slow, so this module runs them only with -Pthorough. -->
     <tests.without.tag>thorough,boot-4</tests.without.tag>
   </properties>
 
