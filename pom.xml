@@ -710,7 +710,7 @@
       </build>
     </profile>
 
-    <!-- The drills, majors and soak run all tests, with longer ones among them. -->
+    <!-- The drills, majors and soak add the long tests and longer ones. Only -Pthorough runs all tests on Boot 3.5. -->
     <profile>
       <id>drills</id>
       <properties>
@@ -802,7 +802,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
-                <!-- More seeds cover nothing more, and are slow when every line is counted. -->
+                <!-- More seeds than these cover nothing more. -->
                 <sim.seeds>2000</sim.seeds>
               </systemPropertyVariables>
             </configuration>

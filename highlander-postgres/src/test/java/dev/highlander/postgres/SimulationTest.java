@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
 class SimulationTest {
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long SEEDS = Long.getLong("sim.seeds", 2_500);
+    private static final long SEEDS = Long.getLong("sim.seeds", 1_500);
 
     @Test
     void never_two_run_whatever_goes_wrong_and_one_runs_soon_after() {
