@@ -17,7 +17,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
 
     <cli.jar>${project.basedir}/../highlander-cli/target/highlander.jar</cli.jar>
     <generated>${project.build.directory}/generated</generated>

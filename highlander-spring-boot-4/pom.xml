@@ -13,10 +13,6 @@
   <name>Highlander Spring Boot 4</name>
   <description>What is another class in Spring Boot 4 than in other lines of it; without effect in those.</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <!-- As Boot has it for its applications: an older one than the parent's. -->

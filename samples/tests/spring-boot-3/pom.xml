@@ -18,6 +18,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- Each build tests the sample on Boot 4. On Boot 3.5, all its tests belong to the long tests. -->
+    <tests.with.tag>thorough</tests.with.tag>
   </properties>
 
   <dependencyManagement>
@@ -185,4 +187,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <tests.with.tag></tests.with.tag>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** {@code highlander run --cluster} as processes, without any server. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 class ClusterRunTest {
     private static final String UNTIL_TERM = "echo up $$; exec sleep 1000";
     /** A busy machine may need longer than the default. */
@@ -91,7 +92,6 @@ class ClusterRunTest {
     }
 
     @Test
-    @Tag("thorough")
     void an_operator_who_knows_one_node_moves_the_command_and_drains_its_node() throws Exception {
         Map<String, String> secret = Map.of("HIGHLANDER_SECRET", SECRET);
         Wrapper first = run(secret, 0, PATIENT, "--", "sh", "-c", UNTIL_TERM);
@@ -140,7 +140,6 @@ class ClusterRunTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_wrong_secret_is_told_of_and_does_not_make_a_second_cluster() throws Exception {
         Wrapper first = run(Map.of("HIGHLANDER_SECRET", SECRET), 0, PATIENT, "--", "sh", "-c", UNTIL_TERM);
         first.awaitOut("up");
@@ -155,7 +154,6 @@ class ClusterRunTest {
     }
 
     @Test
-    @Tag("thorough")
     void too_few_for_the_quorum_is_unavailable() throws Exception {
         Wrapper alone = run(Map.of(), 0, "--quorum", "2", "--connect-timeout", "30s", "--", "sh", "-c", UNTIL_TERM);
 
@@ -165,7 +163,6 @@ class ClusterRunTest {
     }
 
     @Test
-    @Tag("thorough")
     void an_address_that_is_taken_is_the_systems_refusal() throws Exception {
         try (ServerSocket taken = new ServerSocket(ports.get(0), 1, InetAddress.getLoopbackAddress())) {
             assertThat(taken.isBound()).isTrue();
@@ -190,7 +187,6 @@ class ClusterRunTest {
     }
 
     @Test
-    @Tag("thorough")
     void options_that_can_not_be_meant_are_refused_in_one_paragraph() throws Exception {
         assertThat(refusal("--cluster", "c", "--peers", "nobody:port"))
                 .startsWith("highlander: The peer \"nobody:port\" is not an address. Write host:port");

@@ -179,6 +179,7 @@ class HttpRunTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_port_that_is_taken_ends_it_before_the_key_is_claimed() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Wrapper run = local("node-a", Integer.toString(taken.getLocalPort()));

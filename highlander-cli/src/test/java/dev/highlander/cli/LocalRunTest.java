@@ -67,6 +67,7 @@ class LocalRunTest {
     }
 
     @Test
+    @Tag("thorough")
     void where_shows_the_node_and_its_published_address() throws Exception {
         Wrapper holder = run("relay", "node-a", "--address", "http://10.0.0.5:8080", "--", "sh", "-c", UNTIL_TERM);
         holder.awaitOut("up");

@@ -22,6 +22,7 @@ import org.jgroups.Message;
 import org.jgroups.stack.Protocol;
 import org.jgroups.util.ByteArray;
 import org.jgroups.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SealTest {
@@ -111,6 +112,7 @@ class SealTest {
     }
 
     @Test
+    @Tag("thorough")
     void another_secret_another_cluster_and_any_other_bit_are_refused() {
         Message sealed = node(one).sealed(other);
         assertThat(new Node(other, SECRET + "!", "cluster").hears(sealed)).isEmpty();

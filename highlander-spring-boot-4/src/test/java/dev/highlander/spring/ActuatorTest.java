@@ -30,7 +30,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** What the endpoints of Boot's Actuator tell, and metrics, as Boot configures them. */
-@Tag("boot-4")
 class ActuatorTest {
     private final Ran ran = new Ran();
     private final FakeLocks locks =

@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** In JVMs of their own: what is absent is absent for all class loaders, and what is loaded is told by the JVM. */
-@Tag("boot-4")
+@Tag("thorough")
 class ThinClassPathTest {
     /** All that the starter can do without. */
     private static final Pattern OPTIONAL =
