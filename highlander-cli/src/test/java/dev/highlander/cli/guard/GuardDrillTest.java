@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")
-class GuardDrillIT {
+class GuardDrillTest {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final int AT_ONCE = 5;
     /** The guard may be 0.35 leases late. The short drill runs beside other tests, and needs seconds for that. */
