@@ -85,7 +85,6 @@ class ExplorationTest {
         "6: settles from its own view on, '3,0,2,6,1,0,0,6'",
         "6: the shortcut where no view is known to have been open, '2,2,2,5,2,1,0,6'",
         "6: continues the settle although a holder is gone, '3,0,2,6,1,0,1,6'",
-        "6: continues the settle of any earlier view, '3,0,2,4,2,0,0,6'",
         "7: obeys grants of an older view, '3,0,2,6,1,0,0,6'"
     })
     void a_mistake_is_found(String mistake, String config) {
@@ -97,6 +96,7 @@ class ExplorationTest {
     @CsvSource({
         "3: trusts from the acknowledgement on, '3,0,2,7,1,1,0,6'",
         "5: extends a hold that is not confirmed, '3,0,2,6,1,1,0,6'",
+        "6: continues the settle of any earlier view, '3,0,2,4,2,0,0,6'",
         "6: the shortcut by the view before alone, '3,0,2,6,2,0,0,6'"
     })
     void a_mistake_that_matters_later_is_found(String mistake, String config) {
