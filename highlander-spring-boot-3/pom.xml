@@ -14,8 +14,8 @@
   <description>What is another class in Spring Boot 3.5 than in other lines of it; without effect in those.</description>
 
   <properties>
-    <!-- Tests with the tag "boot-4" are slow, so this module runs them only with -Pthorough. -->
-    <tests.without.tag>thorough,boot-4</tests.without.tag>
+    <!-- Each build runs the tests on Boot 4. On Boot 3.5, all of them belong to the long tests. -->
+    <tests.with.tag>thorough</tests.with.tag>
   </properties>
 
   <dependencyManagement>
@@ -220,8 +220,7 @@
     <profile>
       <id>thorough</id>
       <properties>
-        <tests.with.tag>thorough,boot-4</tests.with.tag>
-        <tests.without.tag></tests.without.tag>
+        <tests.with.tag></tests.with.tag>
       </properties>
     </profile>
   </profiles>

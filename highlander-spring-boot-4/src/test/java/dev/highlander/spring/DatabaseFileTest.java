@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks in a database file exclude nobody on another machine. Nothing said so, and each machine ran its own copy. */
-@Tag("boot-4")
 class DatabaseFileTest {
     @Test
     void locks_in_a_file_are_told_in_the_log() throws Exception {

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.aop.framework.ProxyFactory;
@@ -30,7 +29,6 @@ import org.springframework.core.io.UrlResource;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /** What keeps an application from starting, each with what is wrong and what to do; nothing of it needs a server. */
-@Tag("boot-4")
 class FailureAnalysisTest {
     private static final String PASSWORD = "xyzzy";
 

@@ -30,7 +30,6 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /** Applications whose database is not Postgres. */
-@Tag("boot-4")
 class OtherDatabaseTest {
     private static final String DEVTOOLS =
             "org.springframework.boot.devtools.autoconfigure.LocalDevToolsAutoConfiguration";

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -18,7 +17,6 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 
 /** A test that an application had before it got the starter: a {@code @SpringBootTest} on H2 that says nothing of Highlander. */
-@Tag("boot-4")
 class PlainTestContextTest {
     @Test
     void a_test_on_h2_starts_and_all_singletons_run_in_it() throws Exception {

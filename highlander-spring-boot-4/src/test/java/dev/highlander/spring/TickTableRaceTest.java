@@ -17,11 +17,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Of two instances that created the table of ticks at the same time, one could not start its jobs. */
-@Tag("boot-4")
 class TickTableRaceTest {
     private final PostgresServer server = PostgresServer.shared(18);
     private final String database = server.newDatabase();

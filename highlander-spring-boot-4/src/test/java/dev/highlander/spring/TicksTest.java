@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
@@ -32,7 +31,6 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Each tick of a cron schedule begins at most once, on whichever instance, and is made up for only where that is wanted. */
-@Tag("boot-4")
 class TicksTest {
     private static final Key KEY = Key.of("jobs");
     private final Instant longAgo = Instant.now().minus(Duration.ofDays(3 * 366));
