@@ -410,10 +410,6 @@
                   <allowSnapshots>true</allowSnapshots>
                 </banDynamicVersions>
                 <dependencyConvergence />
-                <banDuplicateClasses>
-                  <findAllDuplicates>true</findAllDuplicates>
-                  <ignoreWhenIdentical>false</ignoreWhenIdentical>
-                </banDuplicateClasses>
               </rules>
             </configuration>
           </execution>
@@ -675,6 +671,28 @@
       </properties>
       <build>
         <plugins>
+          <!-- This rule is slow, because it opens every jar of every module. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>duplicate-classes</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <rules>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                      <ignoreWhenIdentical>false</ignoreWhenIdentical>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <!-- Error Prone looks only at what is compiled, and "./mvnw verify" has compiled all with fewer checks. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
