@@ -149,6 +149,7 @@ class CommandIT {
     }
 
     @Test
+    @Tag("thorough")
     void what_ignores_term_is_killed_after_the_grace() throws Exception {
         Process process = packaged.builder(
                         words("trap '' TERM; echo up; while :; do sleep 0.1; done", "--grace", "300ms"))
@@ -163,6 +164,7 @@ class CommandIT {
     }
 
     @Test
+    @Tag("thorough")
     void the_path_of_the_script_may_go_away_meanwhile() throws Exception {
         Path script = packaged.directory().resolve("job");
         Files.writeString(script, "#!/bin/sh\nrm \"$0\"; echo gone\n");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Debian package, unpacked and run from there. */
+@Tag("thorough")
 class DebianPackageIT {
     private static final Path PACKAGE = Path.of(System.getProperty("highlander.package"));
 
@@ -45,7 +46,6 @@ class DebianPackageIT {
     }
 
     @Test
-    @Tag("thorough")
     void it_can_be_installed_and_removed() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), "no dpkg here to install it with");
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can install");

@@ -104,6 +104,7 @@ class HttpRunTest {
     }
 
     @Test
+    @Tag("thorough")
     void prometheus_finds_the_metrics_that_the_alerts_use() throws Exception {
         Wrapper holder = local("node-a", "0");
         holder.awaitErr("running sh");

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,6 +168,7 @@ class SettingsTest {
 
     @ParameterizedTest(name = "{0} --{1}")
     @MethodSource("options")
+    @Tag("thorough")
     void every_option_has_a_variable_and_a_line_in_the_file_in_this_order(String command, String option)
             throws IOException {
         assertThat(SAMPLES)

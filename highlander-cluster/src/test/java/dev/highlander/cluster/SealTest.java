@@ -25,6 +25,7 @@ import org.jgroups.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class SealTest {
     private static final String SECRET = "a secret of more than sixteen characters";
     private static final byte[] TEXT = "a message".getBytes(StandardCharsets.UTF_8);
@@ -112,7 +113,6 @@ class SealTest {
     }
 
     @Test
-    @Tag("thorough")
     void another_secret_another_cluster_and_any_other_bit_are_refused() {
         Message sealed = node(one).sealed(other);
         assertThat(new Node(other, SECRET + "!", "cluster").hears(sealed)).isEmpty();

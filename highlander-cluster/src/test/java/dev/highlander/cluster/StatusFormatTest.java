@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members read status questions, and reject everything that only looks like one. */
+@Tag("thorough")
 class StatusFormatTest {
     private static final String SECRET = "a secret of more than sixteen characters";
     private static final UUID ID = new UUID(1, 2);

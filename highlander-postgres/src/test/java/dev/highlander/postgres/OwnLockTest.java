@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
@@ -83,6 +84,7 @@ final class OwnLockTest {
     /** Rule 3: the lock is free only when the messages are queued, so they come before the mark of whoever gets it. */
     @ParameterizedTest
     @ValueSource(ints = {14, 18})
+    @Tag("thorough")
     void whoever_gets_what_was_given_back_hears_first_that_it_is_clean(int major) throws Exception {
         List<Connection> sessions = List.of(connect(major), connect(major));
         for (Connection each : sessions) {

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What stands in the way of a session is named, with its remedy. The texts themselves are in ProblemsTest. */
@@ -100,6 +101,7 @@ final class RefusalsTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_lock_table_that_is_full() throws Exception {
         try (PostgresServer server = PostgresServer.builder()
                         .major(18)

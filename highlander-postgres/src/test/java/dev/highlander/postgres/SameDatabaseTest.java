@@ -19,6 +19,7 @@ import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -38,6 +39,7 @@ import org.postgresql.util.HostSpec;
  * <p>One server speaks TLS, the other does not.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class SameDatabaseTest {
     private static final String WHERE =
             "select current_database() || ' ' || inet_server_port() || ' ' || current_user || ' '"

@@ -9,9 +9,11 @@ import dev.highlander.lock.Key;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The server's commits wait for a standby that is away. Whoever says something must not wait for them. */
+@Tag("thorough")
 final class StandbyAwayTest {
     private static final String WAITS = "select count(*) from pg_stat_activity where wait_event = 'SyncRep'";
 
