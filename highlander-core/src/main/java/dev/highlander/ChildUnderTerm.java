@@ -90,7 +90,10 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         return spec.start().isPrompt();
     }
 
-    /** Runs the hooks, then asks the child to end. Hooks that hang delay that by a quarter of the time there is. */
+    /**
+     * Runs the hooks, then asks the child to end. While the key is held, hooks that block delay the request by a quarter of the
+     * grace. After a loss the child needs that time itself, so the request waits only until every hook has had its turn.
+     */
     void stop(StopReason why, long killAt) {
         run.callOff();
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
@@ -105,37 +108,18 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
             }
         };
         long now = time.nanos();
-        decisions.at(now + Math.min((killAt - now) / 4, LONGEST_HOOK_NANOS), () -> errands.execute(ask));
-        run(hooks, why, ask);
+        long longest = term.isHeld() ? LONGEST_HOOK_NANOS : 2 * StopHooks.PATIENCE_NANOS;
+        decisions.at(now + Math.min((killAt - now) / 4, longest), () -> errands.execute(ask));
+        new StopHooks(spec.id(), time, hooks, why, ask).start();
     }
 
     /** Kills the child. One that was never asked to end still has its hooks run. */
     void kill(StopReason why) {
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
         if (!hooks.isEmpty()) {
-            run(hooks, why, () -> {});
+            new StopHooks(spec.id(), time, hooks, why, () -> {}).start();
         }
         run.kill(why);
-    }
-
-    private void run(List<Consumer<StopReason>> hooks, StopReason why, Runnable then) {
-        Runnable all = () -> {
-            hooks.forEach(hook -> run(hook, why));
-            then.run();
-        };
-        try {
-            time.fork(spec.id() + "-on-stop", all);
-        } catch (Throwable t) { // no thread to be had: better late than never
-            all.run();
-        }
-    }
-
-    private void run(Consumer<StopReason> hook, StopReason why) {
-        try {
-            hook.accept(why);
-        } catch (Throwable t) {
-            LOG.log(Level.WARNING, "A stop hook of child " + spec.id() + " failed. The stop goes on without it.", t);
-        }
     }
 
     @Override

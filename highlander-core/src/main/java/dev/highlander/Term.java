@@ -75,6 +75,9 @@ public interface Term {
      * Runs {@code hook} when the child is asked to stop, on another thread and before the child's own is interrupted: the
      * place to close the socket that the child is stuck in. A hook given after that runs at once.
      *
+     * <p>Hooks run in the order given. A hook may block: after 20 ms, the remaining hooks run beside it. The interrupt waits for
+     * the hooks, but at most 40 ms when the key is lost. In an orderly stop it waits at most a quarter of the grace, and 5 s.
+     *
      * @return takes the hook back when closed: for one that is about a single step, of which there will be many. A hook that
      *     is running by then goes on
      */
