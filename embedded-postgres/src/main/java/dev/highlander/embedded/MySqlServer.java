@@ -1,5 +1,8 @@
 package dev.highlander.embedded;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -11,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A MariaDB or MySQL server on a port of 127.0.0.1, with a database {@code app} and a user {@code root} without a
@@ -58,15 +62,33 @@ public final class MySqlServer implements LocalServer {
         this.directory = directory;
         Files.writeString(init(), """
                 create database if not exists app;
-                """ + (make == Make.MYSQL ? """
-                                create user if not exists root@'%';
-                                grant all on *.* to root@'%' with grant option;
-                                """ : ""));
+                create user if not exists root@'%';
+                grant all on *.* to root@'%' with grant option;
+                """);
         Files.createDirectory(dataDirectory());
         if (make == Make.MYSQL) {
             Programs.waitFor(launch(List.of("--initialize-insecure")), START_LIMIT);
+        } else {
+            createSystemTables();
         }
         process = serve();
+    }
+
+    /** Without these tables MariaDB has no users. Its own script for this needs a program of the client's package. */
+    private void createSystemTables() throws IOException {
+        Path share = program.toRealPath().resolveSibling("../share").normalize();
+        Path tables = Stream.of("mysql/mysql", "mariadb/mariadb", "mysql/mariadb", "mysql", "mariadb")
+                .map(name -> share.resolve(name + "_system_tables.sql"))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(() -> new IOException("The SQL for MariaDB's system tables is not in " + share + "."));
+        String script = "create database mysql;\nuse mysql;\n" + Files.readString(tables);
+        Programs.Result result = Programs.run(
+                command(List.of("--bootstrap", "--innodb-buffer-pool-size=16M", "--innodb-log-file-size=4M")),
+                new ByteArrayInputStream(script.getBytes(UTF_8)));
+        if (result.exit() != 0) {
+            throw new IOException(program + " did not create its system tables: " + result.output());
+        }
     }
 
     /** Starts one with an empty database. */
@@ -136,7 +158,7 @@ public final class MySqlServer implements LocalServer {
         options.addAll(
                 switch (make) {
                     // Keys for encryption are made at each start, which takes long.
-                    case MARIADB -> List.of("--skip-grant-tables", "--ssl=0", "--innodb-log-file-size=4M");
+                    case MARIADB -> List.of("--ssl=0", "--innodb-log-file-size=4M");
                     case MYSQL ->
                         List.of(
                                 "--mysqlx=0",
@@ -155,17 +177,21 @@ public final class MySqlServer implements LocalServer {
         return started;
     }
 
-    /** Starts the program on a thread of its own, because the kernel kills it when the thread ends that started it. */
-    private Process launch(List<String> options) {
+    private List<String> command(List<String> options) {
         List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL", program.toString()));
         command.addAll(
                 List.of("--no-defaults", "--user=" + System.getProperty("user.name"), "--datadir=" + dataDirectory()));
         command.addAll(options);
+        return command;
+    }
+
+    /** Starts the program on a thread of its own, because the kernel kills it when the thread ends that started it. */
+    private Process launch(List<String> options) {
         CompletableFuture<Process> started = new CompletableFuture<>();
         Thread parent = new Thread(
                 () -> {
                     try {
-                        Process mine = Programs.builder(command)
+                        Process mine = Programs.builder(command(options))
                                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                                 .start();
                         started.complete(mine);

@@ -5,7 +5,12 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.testkit.LocksContract;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -16,7 +21,28 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 abstract class JdbcContract extends LocksContract {
+    /** The name and the password of the ordinary user. */
+    static final String USER = "ordinary";
+
+    private static final Lease LEASE = Lease.of(Duration.ofSeconds(10));
+    private static final List<String> TABLES =
+            List.of("highlander_node", "highlander_key", "highlander_server", "highlander_message", "highlander_note");
+
     abstract String url();
+
+    /** Does what the guide asks of an administrator: creates the tables, and grants {@link #USER} four privileges on each. */
+    static void administer(String url, String database, String createUser) throws SQLException {
+        try (Connection administrator = DriverManager.getConnection(url);
+                Statement statement = administrator.createStatement()) {
+            for (String each : JdbcSchema.sql(database, LEASE).strip().split(";\\s*", 0)) {
+                statement.execute(each);
+            }
+            statement.execute(createUser);
+            for (String table : TABLES) {
+                statement.execute("grant select, insert, update, delete on " + table + " to " + USER);
+            }
+        }
+    }
 
     @Override
     protected Duration patience() {
@@ -29,7 +55,7 @@ abstract class JdbcContract extends LocksContract {
                 .url(url())
                 .namespace(namespace)
                 .node(Node.named(node))
-                .lease(Lease.of(Duration.ofSeconds(10)))
+                .lease(LEASE)
                 .connect();
     }
 }

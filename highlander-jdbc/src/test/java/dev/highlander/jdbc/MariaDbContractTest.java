@@ -2,6 +2,7 @@ package dev.highlander.jdbc;
 
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
+import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +12,7 @@ final class MariaDbContractTest extends MySqlContract {
     private static MySqlServer server;
 
     @BeforeAll
-    static void start() {
+    static void start() throws SQLException {
         server = start(Make.MARIADB);
     }
 

@@ -2,21 +2,26 @@ package dev.highlander.jdbc;
 
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
+import java.sql.SQLException;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
-/** On a real server that speaks the protocol of MySQL. */
+/** On a real server that speaks the protocol of MySQL, as an ordinary user. */
 abstract class MySqlContract extends JdbcContract {
     abstract MySqlServer server();
 
-    static MySqlServer start(Make make) {
+    static MySqlServer start(Make make) throws SQLException {
         Assumptions.assumeTrue(make.isInstalled(), make.missing());
-        return MySqlServer.start(make);
+        MySqlServer server = MySqlServer.start(make);
+        administer(server.url(), make.name(), "create user " + USER + " identified by '" + USER + "'");
+        return server;
     }
 
     @Override
     String url() {
-        return server().url();
+        // Without TLS, MySQL takes a password only by its public key.
+        return server().url().replace("user=root", "user=" + USER + "&password=" + USER)
+                + "&allowPublicKeyRetrieval=true";
     }
 
     @Override

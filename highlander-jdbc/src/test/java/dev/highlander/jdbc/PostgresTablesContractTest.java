@@ -2,19 +2,21 @@ package dev.highlander.jdbc;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
+import java.sql.SQLException;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** On a real Postgres. */
+/** On a real Postgres, as an ordinary user. */
 @Tag("thorough")
 final class PostgresTablesContractTest extends JdbcContract {
     private static PostgresServer server;
 
     @BeforeAll
-    static void start() {
+    static void start() throws SQLException {
         server = PostgresServer.start(18);
+        administer(server.url(), "postgresql", "create user " + USER + " password '" + USER + "'");
     }
 
     @AfterAll
@@ -24,7 +26,7 @@ final class PostgresTablesContractTest extends JdbcContract {
 
     @Override
     String url() {
-        return server.url();
+        return "jdbc:postgresql://127.0.0.1:" + server.port() + "/postgres?user=" + USER + "&password=" + USER;
     }
 
     @Override
