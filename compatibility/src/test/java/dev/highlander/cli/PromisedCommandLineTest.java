@@ -27,7 +27,7 @@ class PromisedCommandLineTest {
                 .results()
                 .forEach(variable -> lines.add("highlander and the variable " + variable.group()));
 
-        Promises.in("command-line.txt").areKeptBy(lines);
+        Promises.in("command-line.txt").areExactly(lines);
     }
 
     private void add(CommandSpec command) {

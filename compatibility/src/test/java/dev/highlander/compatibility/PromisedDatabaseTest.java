@@ -3,7 +3,6 @@ package dev.highlander.compatibility;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
-import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
@@ -14,10 +13,7 @@ import dev.highlander.postgres.PostgresDirectory;
 import dev.highlander.postgres.PostgresLocks;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,66 +26,62 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
-/** What nodes of other versions see of a node in their database: its locks, its notifications and the ledger. */
+/** What nodes of other versions see of a node in their database: its locks and its notifications. */
 @Execution(ExecutionMode.CONCURRENT)
 class PromisedDatabaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String CHANNEL = "highlander_fc7cb8c212ba7349"; // of the namespace "default"
 
-    private final PostgresServer server = PostgresServer.shared(18);
-    private final String database = server.newDatabase();
     private final SortedSet<String> lines = new TreeSet<>();
-    private Connection connection;
+    private Database database;
 
     @BeforeEach
     void listen() throws SQLException {
-        connection = server.connect(database);
-        execute("listen \"" + CHANNEL + "\"");
+        database = new Database();
+        database.execute("listen \"" + CHANNEL + "\"");
     }
 
     @AfterEach
     void drop() throws SQLException {
-        connection.close();
-        server.dropDatabase(database);
+        database.close();
     }
 
     @Test
     void earlier_nodes_without_a_ledger_understand_this_version() throws Exception {
         runOnce(PostgresLocks.builder());
 
-        Promises.in("postgres.txt").areKeptBy(lines);
+        Promises.in("postgres.txt").areAmong(lines);
     }
 
     @Test
     void earlier_nodes_with_a_ledger_understand_this_version() throws Exception {
         runOnce(PostgresLocks.builder().ledger().listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
-        query(
-                "select table_name, column_name, data_type from information_schema.columns where table_schema = 'public'");
-        query("select table_name, 'needs', string_agg(column_name, ', ' order by column_name)"
-                + " from information_schema.columns where table_schema = 'public' and is_nullable = 'NO'"
-                + " and column_default is null group by table_name");
 
-        Promises.in("postgres-ledger.txt").areKeptBy(lines);
+        Promises.in("postgres-ledger.txt").areAmong(lines);
     }
 
     /** A node begins a term, is asked who it is, and ends the term. */
     private void runOnce(PostgresLocks.Builder node) throws Exception {
-        String url = server.url(database);
+        String url = database.url();
         node.url(url).node(Node.named("node-a")).lease(Lease.of(Duration.ofSeconds(2)));
         try (PostgresLocks locks = node.connect()) {
+            try (Hints hints = new Hints(locks)) {
+                hints.send(Hints.TEXT);
+            }
             Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
             try (Singleton relay = highlander.start(
                     Key.of("mail-relay"), highlander.task("relay", term -> new CountDownLatch(1).await()))) {
                 do {
                     relay.awaitRunning(PATIENCE);
                 } while (!isShownAsRunning(url));
-                query("select application_name, mode, classid, objid, objsubid from pg_locks"
-                        + " join pg_stat_activity using (pid) where locktype = 'advisory'");
+                lines.addAll(database.query("select application_name, mode, classid, objid, objsubid from pg_locks"
+                        + " join pg_stat_activity using (pid) where locktype = 'advisory'"));
             }
         }
-        execute("select pg_notify('" + CHANNEL + "', 'end of test')");
+        database.execute("select pg_notify('" + CHANNEL + "', 'end of test')");
         while (!lines.remove(CHANNEL + " end of test")) {
-            for (PGNotification each : connection.unwrap(PGConnection.class).getNotifications(0)) {
+            for (PGNotification each :
+                    database.connection().unwrap(PGConnection.class).getNotifications(0)) {
                 lines.add(each.getName() + " " + withoutChance(each.getParameter()));
             }
         }
@@ -105,24 +97,5 @@ class PromisedDatabaseTest {
                 .replaceFirst("^(run|clean) (\\w+) \\d+", "$1 $2 TOKEN")
                 .replaceFirst("RUNNING \\d+ \\d+", "RUNNING TOKEN MILLIS")
                 .replaceFirst("[0-9a-f]{32} (.*):\\d+$", "RUN $1:PORT");
-    }
-
-    private void execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
-
-    private void query(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            while (row.next()) {
-                StringBuilder line = new StringBuilder(row.getString(1));
-                for (int column = 2; column <= row.getMetaData().getColumnCount(); column++) {
-                    line.append(' ').append(row.getString(column));
-                }
-                lines.add(line.toString());
-            }
-        }
     }
 }

@@ -59,6 +59,6 @@ class PromisedMetricsTest {
             }
             lines.add(meter.getId().getType() + " " + meter.getId().getName() + " " + tags);
         }
-        Promises.in("metrics.txt").areKeptBy(lines);
+        Promises.in("metrics.txt").areExactly(lines);
     }
 }

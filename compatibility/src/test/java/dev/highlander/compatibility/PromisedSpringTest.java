@@ -12,14 +12,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.springframework.asm.ClassReader;
 import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.core.type.MethodMetadata;
 import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
 import org.springframework.util.ClassUtils;
@@ -31,6 +34,7 @@ class PromisedSpringTest {
     private static final String OURS = "dev.highlander.";
 
     private final SortedSet<String> lines = new TreeSet<>();
+    private final SimpleMetadataReaderFactory classes = new SimpleMetadataReaderFactory();
 
     @Test
     void properties_keep_their_names_types_and_defaults() throws IOException {
@@ -46,26 +50,38 @@ class PromisedSpringTest {
                 }
             }
         }
-        Promises.in("spring-properties.txt").areKeptBy(lines);
+        Promises.in("spring-properties.txt").areExactly(lines);
     }
 
     @Test
     void applications_find_the_same_beans_by_name_and_type() throws IOException {
-        SimpleMetadataReaderFactory classes = new SimpleMetadataReaderFactory();
         for (Resource imports :
                 all("META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports")) {
             for (String name :
                     imports.getContentAsString(StandardCharsets.UTF_8).lines().toList()) {
                 if (name.startsWith(OURS)) {
                     lines.add(name);
-                    classes.getMetadataReader(name)
-                            .getAnnotationMetadata()
-                            .getAnnotatedMethods(Bean.class.getName())
-                            .forEach(bean -> bean(name, bean));
+                    beans(name, classes.getMetadataReader(name).getAnnotationMetadata());
                 }
             }
         }
-        Promises.in("spring-beans.txt").areKeptBy(lines);
+        // The modules of the two lines can't be loaded together, so api.txt lacks them. They offer only configurations.
+        for (Resource file : all("dev/highlander/spring/boot*/*.class")) {
+            String name = classes.getMetadataReader(file).getClassMetadata().getClassName();
+            try (InputStream bytes = file.getInputStream()) {
+                if (Modifier.isPublic(new ClassReader(bytes).getAccess())) {
+                    lines.add(name);
+                }
+            }
+        }
+        Promises.in("spring-beans.txt").areExactly(lines);
+    }
+
+    private void beans(String configuration, AnnotationMetadata type) throws IOException {
+        type.getAnnotatedMethods(Bean.class.getName()).forEach(bean -> bean(configuration, bean));
+        for (String nested : type.getMemberClassNames()) {
+            beans(configuration, classes.getMetadataReader(nested).getAnnotationMetadata());
+        }
     }
 
     private void bean(String configuration, MethodMetadata bean) {
@@ -77,9 +93,20 @@ class PromisedSpringTest {
     }
 
     @Test
-    void the_endpoint_keeps_its_operations() throws IOException {
+    void the_endpoint_keeps_its_operations() throws Exception {
+        operations(HighlanderEndpoint.class);
+        for (Resource file : all("dev/highlander/spring/**/*.class")) {
+            AnnotationMetadata type = classes.getMetadataReader(file).getAnnotationMetadata();
+            if (type.hasAnnotation(EndpointWebExtension.class.getName())) {
+                operations(Class.forName(type.getClassName()));
+            }
+        }
+        Promises.in("spring-endpoint.txt").areExactly(lines);
+    }
+
+    private void operations(Class<?> endpoint) {
         String id = HighlanderEndpoint.class.getAnnotation(Endpoint.class).id();
-        for (Method method : HighlanderEndpoint.class.getMethods()) {
+        for (Method method : endpoint.getMethods()) {
             String verb = method.isAnnotationPresent(ReadOperation.class)
                     ? "read"
                     : method.isAnnotationPresent(WriteOperation.class)
@@ -92,7 +119,6 @@ class PromisedSpringTest {
                                 .collect(Collectors.joining()));
             }
         }
-        Promises.in("spring-endpoint.txt").areKeptBy(lines);
     }
 
     private static String parameter(Parameter parameter) {

@@ -113,6 +113,13 @@ class PromisedMessagesTest {
     }
 
     @Test
+    void each_kind_of_message_is_recorded() {
+        assertThat(SAMPLES.values().stream().<Class<?>>map(Object::getClass))
+                .as("Add a sample for each new kind, and its line to messages.txt")
+                .contains(ClusterMessage.class.getPermittedSubclasses());
+    }
+
+    @Test
     void this_member_opens_what_earlier_ones_have_sealed() throws Exception {
         byte[] sealed = HexFormat.of()
                 .parseHex(Files.readString(FOLDER.resolve("sealed.txt")).strip());

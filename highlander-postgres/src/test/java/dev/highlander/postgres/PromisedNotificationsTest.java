@@ -68,6 +68,13 @@ class PromisedNotificationsTest {
     }
 
     @Test
+    void each_kind_of_message_is_recorded() {
+        assertThat(meanings().values().stream().<Class<?>>map(Object::getClass))
+                .as("Add a meaning for each new kind, and its line to %s", FILE)
+                .contains(Message.class.getPermittedSubclasses());
+    }
+
+    @Test
     void a_namespace_has_the_same_ledger_in_all_versions() {
         assertThat(LedgerTable.nameOf(Namespace.DEFAULT)).isEqualTo("highlander_ledger");
         assertThat(LedgerTable.nameOf(new Namespace("orders"))).isEqualTo("highlander_ledger_orders");
