@@ -30,6 +30,8 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     private final Executor errands;
     private final BiConsumer<ChildUnderTerm, Event> events;
     private final ChildRun run;
+    private volatile long killedAt = Long.MAX_VALUE;
+    private volatile boolean ended;
 
     /** {@code errands} is where {@link #begin}, {@link #stop} and {@link #kill} are called. */
     ChildUnderTerm(
@@ -120,6 +122,17 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
             new StopHooks(spec.id(), time, hooks, why, () -> {}).start();
         }
         run.kill(why);
+        killedAt = time.nanos();
+    }
+
+    /** When the kill reached the child; {@link Long#MAX_VALUE} before that. */
+    long killedAt() {
+        return killedAt;
+    }
+
+    /** True before the machine hears of the end, which may wait behind the news of many other children. */
+    boolean hasEnded() {
+        return ended;
     }
 
     @Override
@@ -129,6 +142,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public void ended(Exit exit) {
+        ended = true;
         events.accept(this, new Event.Ended(exit));
     }
 

@@ -1,8 +1,10 @@
 package dev.highlander;
 
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +24,7 @@ final class Control {
     private final Set<SingletonRunner> open = new HashSet<>();
     private @Nullable Threads threads;
     private long leap;
+    private long steps;
 
     /**
      * Where a runner does its work.
@@ -68,8 +71,9 @@ final class Control {
                     new PlacementRunner(locks, this::open, decisions));
             threads = shared;
             leap = time.leap();
+            steps = time.steps();
             locks.guarantee().lease().ifPresent(lease -> {
-                watchForSuspend(decisions, Math.min(100_000_000L, lease.margin() / 2));
+                watchForSuspend(decisions, lease);
                 Rehearsal.once(time);
             });
         }
@@ -106,14 +110,21 @@ final class Control {
         }
     }
 
-    private void tickAfterLeap() {
+    private void tickAfterLeap(Lease lease) {
         long seen = time.leap();
         Set<SingletonRunner> all;
         synchronized (this) {
             if (seen == leap) {
                 return;
             }
+            long by = seen - leap;
+            long stepsBefore = steps;
             leap = seen;
+            steps = time.steps();
+            boolean isStep = steps - stepsBefore > by / 2;
+            if (by >= lease.margin() && threads != null) {
+                threads.events.execute(() -> log.log(Level.WARNING, Narration.leapt(by, isStep)));
+            }
             all = Set.copyOf(open);
         }
         all.forEach(SingletonRunner::tick);
@@ -123,12 +134,13 @@ final class Control {
      * A suspended machine wakes with its timers as late as it slept, since threads wait by the monotonic clock: so this
      * looks at the other one often enough.
      */
-    private void watchForSuspend(Agenda agenda, long every) {
+    private void watchForSuspend(Agenda agenda, Lease lease) {
+        long every = Math.min(100_000_000L, lease.margin() / 2);
         Runnable watch = new Runnable() { // made once, since there may be no memory for it later
                     @Override
                     public void run() {
                         try {
-                            tickAfterLeap();
+                            tickAfterLeap(lease);
                         } finally {
                             agenda.at(time.nanos() + every, this);
                         }

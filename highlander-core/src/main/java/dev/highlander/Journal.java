@@ -93,14 +93,15 @@ final class Journal {
         events.execute(() -> tell(transition, wait));
     }
 
-    void stuck(boolean lost, boolean halting) {
+    /** {@code cause} is empty, or tells what has cost the key or the child's time. */
+    void stuck(boolean lost, boolean halting, String cause) {
         String then = !lost
                 ? "This node keeps the key, so no other node runs it before the child or this process ends."
                 : halting
                         ? "The key is lost, so this JVM halts before another node may start it, unless the child ends first."
                         : "The key is lost, so another node may start it meanwhile.";
         error(
-                "the child " + child + " ignored its kill. " + then
+                "the child " + child + " ignored its kill. " + then + cause
                         + " Make it end when interrupted, or close what it waits for in a Term.onStop hook.",
                 null);
     }

@@ -30,7 +30,9 @@ interface JvmHalt {
     }
 
     private static void printThreads(String why) {
-        StringBuilder text = new StringBuilder("Highlander is about to halt this JVM: " + why + ".\n");
+        System.err.println(
+                "Highlander is about to halt this JVM: " + why); // first, because the halt may cut the dump short
+        StringBuilder text = new StringBuilder();
         Thread.getAllStackTraces().forEach((thread, frames) -> {
             text.append("\"" + thread.getName() + "\" " + thread.getState() + "\n");
             for (StackTraceElement frame : frames) {

@@ -89,6 +89,34 @@ final class Narration {
         };
     }
 
+    /** Names what the machine has done to a lease, in sentences that follow another. Empty if it has done nothing. */
+    static String disturbed(Disturbances seen) {
+        String text = "";
+        if (seen.step() > 0) {
+            text += " The wall clock was set forward by " + text(seen.step()) + ", which counts against the lease.";
+        }
+        if (seen.slept() > 0) {
+            text += " The machine was suspended, or its wall clock set forward, by " + text(seen.slept())
+                    + ", so the child had less time to end.";
+        }
+        if (seen.late() > 0) {
+            text += " This process was frozen or overloaded for at least " + text(seen.late())
+                    + ", so the child had less time to end.";
+        }
+        return text;
+    }
+
+    static String leapt(long nanos, boolean isStep) {
+        return (isStep
+                        ? "The wall clock was set forward by " + text(nanos)
+                        : "The machine was suspended, or its wall clock set forward, by " + text(nanos))
+                + ". That time counts against the lease, so this node may give up its keys.";
+    }
+
+    private static String text(long nanos) {
+        return DurationText.of(Duration.ofNanos(nanos));
+    }
+
     static String settling(Duration left) {
         return "starting in " + DurationText.of(left) + ", because an earlier copy might still be running until then";
     }

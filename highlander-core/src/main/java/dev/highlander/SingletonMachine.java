@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>During a standstill, the key is neither claimed nor kept. During a deferral, a child that runs keeps it.
  *   <li>When the hold is lost, or too little of its lease is left, the child is stopped, then killed, then declared stuck. Each step
  *       comes early enough that the next holder's child does not meet it.
+ *   <li>A step of the wall clock counts against the lease, so it stops the child. It does not shorten the time for that stop.
  * </ul>
  *
  * <p>Each call has the {@code deadBy} of the present hold, because that moves without an event. The caller sends {@link Event.Tick} at
@@ -37,9 +38,6 @@ import org.jspecify.annotations.Nullable;
 final class SingletonMachine {
     /** In an ordered stop, a child is stuck if it still runs this long after its kill. */
     static final long KILL_WAIT_NANOS = 1_000_000_000L;
-
-    /** How long a child that obeys its kill takes to end and to be seen dead. */
-    static final long OBEYS_NANOS = 50_000_000L;
 
     sealed interface Event {
         record Granted() implements Event {}
@@ -95,9 +93,9 @@ final class SingletonMachine {
         /**
          * A stuck child has lost its key, so its process has to end.
          *
-         * @param afterNanos how long the child has to be seen dead after all, counted from the actions before this one
+         * @param reprieve decides when, if the child has had no time to obey its kill; null for at once
          */
-        record Halt(long afterNanos) implements Action {}
+        record Halt(@Nullable Reprieve reprieve) implements Action {}
 
         /** Gives the key back. {@code why} tells how the term ended. */
         record Release(Reason why) implements Action {}
@@ -202,13 +200,19 @@ final class SingletonMachine {
     }
 
     List<Action> on(Event event, long now, long deadBy) {
+        return on(event, now, deadBy, 0);
+    }
+
+    /** {@code stepped} is what steps of the wall clock have taken from {@code deadBy}. */
+    List<Action> on(Event event, long now, long deadBy, long stepped) {
         out = new ArrayList<>();
+        long endBy = endBy(now, deadBy, stepped);
         if (event instanceof Event.Granted) {
             granted();
         } else if (event instanceof Event.Startable) {
             startable(now, deadBy);
         } else if (event instanceof Event.Lost lostEvent) {
-            lose(now, deadBy, Reason.of(lostEvent.why));
+            lose(now, endBy, Reason.of(lostEvent.why));
         } else if (event instanceof Event.Started) {
             started(now);
         } else if (event instanceof Event.Ended ended) {
@@ -230,7 +234,7 @@ final class SingletonMachine {
         } else if (event instanceof Event.Progressed progressed) {
             silence.broken(progressed.at);
         }
-        watch(now, deadBy);
+        watch(now, deadBy, endBy);
         List<Action> actions = List.copyOf(out);
         out = List.of();
         return actions;
@@ -284,12 +288,12 @@ final class SingletonMachine {
         return true;
     }
 
-    private void lose(long now, long deadBy, Reason reason) {
+    private void lose(long now, long endBy, Reason reason) {
         if (!holding || lost) {
             return;
         }
         lost = true;
-        lostDeadBy = deadBy;
+        lostDeadBy = endBy;
         switch (state) {
             case SETTLING -> {
                 release(reason);
@@ -298,7 +302,7 @@ final class SingletonMachine {
             case STARTING, RUNNING ->
                 stop(reason == Reason.CONFLICT ? StopReason.CONFLICT : StopReason.LOST, lossKillAt(now), reason, null);
             case STOPPING -> hurry(lossKillAt(now));
-            case STUCK -> stuck();
+            case STUCK -> stuck(now);
             case STANDBY, CLOSED -> {}
         }
     }
@@ -447,15 +451,15 @@ final class SingletonMachine {
     }
 
     /** Does what is due by now. */
-    private void watch(long now, long deadBy) {
+    private void watch(long now, long deadBy, long endBy) {
         if (state == State.STANDBY && !standstill && now >= Math.max(claimAt, deferredUntil)) {
             claim();
         }
-        if (lost && state.hasChild() && deadBy < lostDeadBy) {
-            tighten(now, deadBy);
+        if (lost && state.hasChild() && endBy < lostDeadBy) {
+            tighten(now, endBy);
         }
         if (state == State.SETTLING ? now >= deadBy : now >= stopAt(deadBy)) {
-            lose(now, deadBy, Reason.EXPIRED);
+            lose(now, endBy, Reason.EXPIRED);
         }
         if ((state == State.STARTING || state == State.RUNNING) && silence.isTooLong(now)) {
             failure = new NoProgressException(policy.progressNanos);
@@ -468,25 +472,43 @@ final class SingletonMachine {
         }
         if (state == State.STOPPING && killed && now >= stuckAt()) {
             become(State.STUCK, Reason.IGNORED_KILL, null);
-            stuck();
+            stuck(now);
         }
         if (state == State.STUCK && lost && policy.halt && !halted && now >= haltAt()) {
             halted = true;
-            // After a freeze, the kill may come only now. A child that obeys it needs a moment to be seen dead.
-            out.add(new Action.Halt(killAt == now ? OBEYS_NANOS : 0));
+            out.add(new Action.Halt(needsReprieve(now) ? new Reprieve(now, lostDeadBy, Reprieve.OBEYS_NANOS) : null));
         }
     }
 
     /** Shortens the stop, because the computer was suspended after the loss and less of the lease is left. */
-    private void tighten(long now, long deadBy) {
-        lostDeadBy = deadBy;
+    private void tighten(long now, long endBy) {
+        lostDeadBy = endBy;
         if (state == State.STOPPING) {
             hurry(lossKillAt(now));
         }
     }
 
-    private void stuck() {
-        out.add(new Action.Stuck(lost, lost && policy.halt));
+    /** A child that gets a reprieve is not blamed yet: the reprieve warns if it has to. */
+    private void stuck(long now) {
+        boolean halting = lost && policy.halt;
+        if (!halting || now < haltAt() || !needsReprieve(now)) {
+            out.add(new Action.Stuck(lost, halting));
+        }
+    }
+
+    /** Whether the kill has only just come, or the halt is so late that the process may not have run since the kill. */
+    private boolean needsReprieve(long now) {
+        return now < plus(killAt, Reprieve.OBEYS_NANOS)
+                || (lostDeadBy != NEVER && now >= plus(haltAt(), Reprieve.OBEYS_NANOS));
+    }
+
+    /**
+     * When a child whose key is lost must be dead. A step of the wall clock leaves it the time of one stop, within the lease as the
+     * boot clock counts it. It gets no more, because the step may be the only sign that a virtual machine was paused.
+     */
+    private long endBy(long now, long deadBy, long stepped) {
+        long afterOneStop = plus(now, plus(policy.stopBudgetNanos, policy.marginNanos));
+        return Math.max(deadBy, Math.min(plus(deadBy, stepped), afterOneStop));
     }
 
     /** When the JVM must halt. Without a lease that is at once, since nothing tells how much time there is. */

@@ -58,7 +58,9 @@ final class SingletonRunner implements Child {
 
     private @Nullable Claim claim;
     private volatile Tenure tenure = new Tenure();
+    private Disturbances disturbances = new Disturbances();
     private Agenda.@Nullable Timer timer;
+    private long wakeAt = Long.MAX_VALUE;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
     private boolean closing;
     /** Whether the child is being stopped so that any other node gets the key. */
@@ -321,7 +323,7 @@ final class SingletonRunner implements Child {
     /** Sets the timer for the next deadline, even after a failure: an unwatched child could outlive its lease. */
     private void watch() {
         Agenda.Timer before = timer;
-        long wakeAt = machine.wakeAt(deadBy());
+        wakeAt = machine.wakeAt(deadBy());
         timer = wakeAt == Long.MAX_VALUE ? null : decisions.at(wakeAt, wake);
         if (before != null) {
             before.cancel();
@@ -329,7 +331,22 @@ final class SingletonRunner implements Child {
     }
 
     private void decide(Event event) {
-        List<Action> actions = machine.on(event, locks.time().nanos(), deadBy());
+        Time time = locks.time();
+        long leap;
+        long deadBy;
+        long steps;
+        do { // all three must have seen the same leaps
+            leap = time.leap();
+            deadBy = deadBy();
+            steps = time.steps();
+        } while (leap != time.leap());
+        long now = time.nanos();
+        disturbances.look(deadBy, leap, steps, Time.plus(now, -wakeAt));
+        wakeAt = Long.MAX_VALUE;
+        List<Action> actions = machine.on(event, now, deadBy, disturbances.stepped());
+        if (machine.state() != State.STOPPING && machine.state() != State.STUCK) {
+            disturbances.outlasted();
+        }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
             try {
@@ -360,9 +377,9 @@ final class SingletonRunner implements Child {
         } else if (action instanceof Action.KillChild kill) {
             withChild(present -> present.kill(kill.why()));
         } else if (action instanceof Action.Stuck stuck) {
-            stuck(stuck);
+            stuck(stuck.lost(), stuck.halting());
         } else if (action instanceof Action.Halt halting) {
-            halt(halting.afterNanos());
+            halt(halting.reprieve());
         } else if (action instanceof Action.Release release) {
             endTerm(); // code that still has the term must not trust it
             tenure.release(release.why().name().toLowerCase(Locale.ROOT).replace('_', ' '));
@@ -441,24 +458,38 @@ final class SingletonRunner implements Child {
         }
     }
 
-    private void halt(long afterNanos) {
-        if (afterNanos == 0) {
-            halt.now();
-            return;
-        }
+    private void halt(@Nullable Reprieve reprieve) {
         ChildUnderTerm killed = child;
-        decisions.at(Time.plus(locks.time().nanos(), afterNanos), () -> {
-            if (child == killed) {
+        if (reprieve != null && killed != null) {
+            haltLater(killed, reprieve);
+        } else if (killed == null || !killed.hasEnded()) {
+            halt.now();
+        }
+    }
+
+    private void haltLater(ChildUnderTerm killed, Reprieve reprieve) {
+        decisions.at(Time.plus(locks.time().nanos(), Reprieve.SLICE_NANOS), () -> {
+            if (killed.hasEnded()) {
+                return;
+            }
+            Reprieve.Verdict verdict = reprieve.look(locks.time().nanos(), killed.killedAt());
+            if (verdict == Reprieve.Verdict.HALT) {
                 halt.now();
+                return;
+            }
+            haltLater(killed, reprieve); // first, because the warning may fail
+            if (verdict == Reprieve.Verdict.WARN) {
+                stuck(true, true);
             }
         });
     }
 
-    private void stuck(Action.Stuck stuck) {
-        journal.stuck(stuck.lost(), stuck.halting());
-        if (stuck.halting()) {
+    private void stuck(boolean lost, boolean halting) {
+        String cause = lost ? Narration.disturbed(disturbances) : "";
+        journal.stuck(lost, halting, cause);
+        if (halting) {
             halt.prepare("the child " + spec.id() + " of singleton " + key
-                    + " ignores its kill while its key is lost, and must not meet its successor");
+                    + " still runs while its key is lost, and must not meet its successor." + cause);
         }
     }
 
@@ -524,6 +555,7 @@ final class SingletonRunner implements Child {
                 incoming = null;
                 if (!withdrawn && hold == null) {
                     hold = granted;
+                    disturbances = new Disturbances();
                     handle(new Event.Granted());
                 } else {
                     granted.release();

@@ -30,7 +30,7 @@ class ArchitectureTest {
     private static final String TIME = "dev.highlander.time";
 
     private static final String MACHINES =
-            "dev\\.highlander\\.(SingletonMachine|Silence|LocationMachine|MoveMachine|PlacementMachine|RequestMachine|StandstillMachine|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals))(\\$.*)?";
+            "dev\\.highlander\\.(SingletonMachine|Silence|Reprieve|Disturbances|LocationMachine|MoveMachine|PlacementMachine|RequestMachine|StandstillMachine|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals))(\\$.*)?";
 
     private static final JavaClasses CORE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -183,8 +183,8 @@ final class MachineBench {
             return "kill " + kill.why();
         } else if (action instanceof Action.Stuck stuck) {
             return "stuck" + (stuck.lost() ? " lost" : "") + (stuck.halting() ? " halting" : "");
-        } else if (action instanceof Action.Halt) {
-            return "halt";
+        } else if (action instanceof Action.Halt halt) {
+            return halt.reprieve() == null ? "halt" : "halt after a reprieve";
         } else if (action instanceof Action.Release) {
             return "release";
         } else if (action instanceof Action.Changed changed) {

@@ -209,8 +209,8 @@ class SingletonMachineTest {
         void after_a_long_suspend_the_kill_and_the_halt_come_at_once() {
             MachineBench bench = plain().running();
             assertThat(bench.at(2).deadBy(-3600).tick())
-                    .isEqualTo("STOPPING EXPIRED, stop LOST -3601.6s, kill LOST, STUCK IGNORED_KILL,"
-                            + " stuck lost halting, halt");
+                    .isEqualTo(
+                            "STOPPING EXPIRED, stop LOST -3601.6s, kill LOST, STUCK IGNORED_KILL, halt after a reprieve");
             assertThat(bench.on(ENDED)).as("if only the halt takes a while").startsWith("release, STANDBY STOPPED");
         }
 
@@ -367,11 +367,11 @@ class SingletonMachineTest {
         @Test
         void a_child_that_is_killed_and_halted_in_one_step_has_a_moment_to_be_seen_dead() {
             MachineBench bench = plain().running();
-            assertThat(bench.at(20).raw(LOST)).endsWith(new Action.Halt(SingletonMachine.OBEYS_NANOS));
+            assertThat(bench.at(20).on(LOST)).endsWith("halt after a reprieve");
 
             MachineBench killedBefore = lostAndStuck(plain());
             killedBefore.deadBy(4.2);
-            assertThat(killedBefore.at(3.2).raw(TICK)).containsExactly(new Action.Halt(0));
+            assertThat(killedBefore.at(3.2).raw(TICK)).containsExactly(new Action.Halt(null));
         }
 
         @Test

@@ -88,6 +88,12 @@ class SingletonMachineWalkTest {
         private boolean startableTold;
         private boolean lostTold;
         private long deadBy = NEVER;
+        private Disturbances disturbances = new Disturbances();
+        private long leap;
+        private long steps;
+        /** The end of the lease in true time, which no step of the wall clock moves. */
+        private long trulyDeadBy = NEVER;
+
         private int grants;
         private int releases;
 
@@ -196,7 +202,6 @@ class SingletonMachineWalkTest {
                 case 16 -> {
                     if (holding && !lostTold) {
                         lostTold = true;
-                        lose();
                         step(new Event.Lost(LOSSES.get(random.nextInt(LOSSES.size()))));
                     }
                 }
@@ -215,8 +220,7 @@ class SingletonMachineWalkTest {
                     } else if (random.nextInt(3) == 0) {
                         step(new Event.Deferral(now + random(5 * SECOND) - SECOND));
                     } else if (!prompt && holding && deadBy != NEVER) {
-                        deadBy -= random(random.nextBoolean() ? SECOND : 20 * SECOND); // a suspend
-                        step(new Event.Tick());
+                        leap();
                     }
                 }
                 default -> {
@@ -226,6 +230,36 @@ class SingletonMachineWalkTest {
                     }
                 }
             }
+        }
+
+        /** A suspend or a step of the wall clock, or several of them and checks before the machine looks again. */
+        private void leap() {
+            do {
+                long by = random(random.nextBoolean() ? SECOND : 20 * SECOND);
+                leap += by;
+                deadBy -= by;
+                if (random.nextBoolean()) {
+                    steps += by;
+                } else {
+                    trulyDeadBy -= by;
+                }
+                if (!lostTold && random.nextInt(4) == 0) {
+                    extend();
+                }
+            } while (random.nextInt(3) == 0);
+            step(new Event.Tick());
+        }
+
+        private void extend() {
+            deadBy = Math.max(deadBy, now - random(2 * SECOND) + LEASE);
+            trulyDeadBy = Math.max(trulyDeadBy, deadBy);
+        }
+
+        /** A step leaves the time of one stop. */
+        private long endBy() {
+            return deadBy == NEVER
+                    ? NEVER
+                    : Math.max(deadBy, Math.min(deadBy + disturbances.stepped(), now + STOP + MARGIN));
         }
 
         private long random(long below) {
@@ -240,12 +274,14 @@ class SingletonMachineWalkTest {
             lost = false;
             mayRace = false;
             deadBy = random.nextInt(10) == 0 ? NEVER : now - random(SECOND) + LEASE;
+            trulyDeadBy = deadBy;
+            disturbances = new Disturbances();
             step(new Event.Granted());
         }
 
         private void confirm() {
             if (holding && !lostTold && deadBy != NEVER) {
-                deadBy = Math.max(deadBy, now - random(2 * SECOND) + LEASE);
+                extend();
                 if (random.nextBoolean()) {
                     step(new Event.Tick());
                 }
@@ -288,7 +324,7 @@ class SingletonMachineWalkTest {
         private void lose() {
             if (!lost) {
                 lost = true;
-                lostDeadBy = deadBy;
+                lostDeadBy = endBy();
             }
         }
 
@@ -314,7 +350,12 @@ class SingletonMachineWalkTest {
             }
             boolean wasOver = over;
             long law = deadBy;
-            List<Action> actions = machine.on(event, now, deadBy);
+            disturbances.look(deadBy, leap, steps, 0);
+            check(deadBy == NEVER || deadBy + disturbances.stepped() <= trulyDeadBy, "no time beyond the true lease");
+            if (event instanceof Event.Lost) {
+                lose();
+            }
+            List<Action> actions = machine.on(event, now, deadBy, disturbances.stepped());
             trace.add(actions);
             if (wasOver) {
                 boolean raced = event instanceof Event.Granted;
@@ -436,7 +477,7 @@ class SingletonMachineWalkTest {
                 return;
             }
             if (lost) {
-                lostDeadBy = Math.min(lostDeadBy, deadBy);
+                lostDeadBy = Math.min(lostDeadBy, endBy());
                 check(stopped, "what is lost is stopped");
             }
             long law = lost ? lostDeadBy : deadBy;

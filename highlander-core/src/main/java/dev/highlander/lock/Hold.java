@@ -19,7 +19,7 @@ public interface Hold {
 
     /**
      * The time by which the child must be dead, in {@link dev.highlander.time.Time#nanos()}: one lease after the latest
-     * confirmed check was sent. It rises with each confirmed check, and falls if the machine was suspended. {@link
+     * confirmed check was sent. It rises with each confirmed check, and falls when the wall clock leaps. {@link
      * Long#MAX_VALUE} for a hold that can't be lost.
      */
     long deadBy();

@@ -115,6 +115,11 @@ final class ChildThreads implements Time {
     }
 
     @Override
+    public long steps() {
+        return time.steps();
+    }
+
+    @Override
     public Instant instant() {
         return time.instant();
     }

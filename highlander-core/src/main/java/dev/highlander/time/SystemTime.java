@@ -9,6 +9,7 @@ final class SystemTime implements Time {
     static final SystemTime INSTANCE = new SystemTime();
 
     private final long start = System.nanoTime();
+    private final BootClock boot = BootClock.ofThisMachine(this::nanos);
     private final LeapDetector leaps = new LeapDetector();
 
     private SystemTime() {
@@ -39,6 +40,11 @@ final class SystemTime implements Time {
     @Override
     public long leap() {
         return leaps.observe(nanos(), System.currentTimeMillis() * 1_000_000L);
+    }
+
+    @Override
+    public long steps() {
+        return boot.steps(leap());
     }
 
     @Override

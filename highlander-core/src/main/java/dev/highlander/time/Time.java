@@ -30,6 +30,14 @@ public interface Time {
      */
     long leap();
 
+    /**
+     * The part of {@link #leap()} for which the boot clock shows no suspend: the wall clock was set forward. It never falls, and
+     * stays zero without a boot clock. It is no proof that no time has passed, because a paused virtual machine looks the same.
+     */
+    default long steps() {
+        return 0;
+    }
+
     /** The wall clock, for people. */
     Instant instant();
 

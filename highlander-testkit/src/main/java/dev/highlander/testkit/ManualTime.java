@@ -40,6 +40,7 @@ public final class ManualTime implements Time, AutoCloseable {
             new PriorityQueue<>(Comparator.comparingLong((Due due) -> due.at).thenComparingLong(due -> due.order));
     private long nanos = 1_000_000_000L;
     private long leap;
+    private long steps;
     private long order;
     private @Nullable Thread runner;
     private @Nullable ManualAgenda current;
@@ -83,6 +84,11 @@ public final class ManualTime implements Time, AutoCloseable {
     @Override
     public synchronized long leap() {
         return leap;
+    }
+
+    @Override
+    public synchronized long steps() {
+        return steps;
     }
 
     @Override
@@ -232,6 +238,15 @@ public final class ManualTime implements Time, AutoCloseable {
     public void leap(Duration duration) {
         synchronized (this) {
             leap = Time.plus(leap, duration.toNanos());
+        }
+        runUntilIdle();
+    }
+
+    /** Sets the wall clock forward by {@code duration}: a {@linkplain #leap(Duration) leap} without a suspend. */
+    public void setForward(Duration duration) {
+        synchronized (this) {
+            leap = Time.plus(leap, duration.toNanos());
+            steps = Time.plus(steps, duration.toNanos());
         }
         runUntilIdle();
     }
