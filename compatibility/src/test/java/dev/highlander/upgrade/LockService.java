@@ -17,6 +17,11 @@ record LockService(List<String> options, List<String> nodeOptions, int overlap, 
         return new LockService(List.of("--allow-visible-password", "--postgres", url), List.of(more), 0, true);
     }
 
+    /** Tables in a database of Postgres, whose driver comes with the command. */
+    static LockService tables(String jdbcUrl) {
+        return new LockService(List.of("--allow-visible-password", "--jdbc", jdbcUrl), List.of(), 0, false);
+    }
+
     /** Without a quorum: the next node does not wait until the guard of a killed one has done its work. */
     static LockService cluster(String name) {
         return new LockService(List.of("--cluster", name, "--peers", "PEERS"), List.of("--bind", "ADDRESS"), 30, true);

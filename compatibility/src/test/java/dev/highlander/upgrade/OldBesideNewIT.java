@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Nodes of the released version and of this one share their keys, as they do during a rolling upgrade. */
+/**
+ * Nodes of a released version and of this one share their keys, as they do during a rolling upgrade. Tests beside 0.2.0 also use
+ * what 0.1.0 lacks: tables, and the commands that find, move and pause a singleton.
+ */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)
 @Execution(ExecutionMode.CONCURRENT)
@@ -34,7 +37,8 @@ class OldBesideNewIT {
 
     private static final String TOKEN = "runs with token ";
 
-    private static Version released;
+    private static Version v1;
+    private static Version v2;
     private static Version present;
 
     private final Story story = new Story();
@@ -47,7 +51,8 @@ class OldBesideNewIT {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void build() throws Exception {
         present = Version.present();
-        released = Version.released();
+        v1 = Version.released("0.1.0");
+        v2 = Version.released("0.2.0");
     }
 
     @AfterEach
@@ -59,12 +64,12 @@ class OldBesideNewIT {
 
     @Test
     void nodes_share_keys_on_postgres() throws Exception {
-        takeTurns(LockService.postgres(database()), released);
+        takeTurns(LockService.postgres(database()), v1);
     }
 
     @Test
-    void nodes_share_keys_on_postgres_with_a_ledger_that_the_released_version_made() throws Exception {
-        shareLedger(released);
+    void nodes_share_keys_on_postgres_with_a_ledger_that_0_1_0_made() throws Exception {
+        shareLedger(v1);
     }
 
     @Test
@@ -74,12 +79,12 @@ class OldBesideNewIT {
 
     @Test
     void nodes_share_keys_in_a_peer_cluster() throws Exception {
-        takeTurns(LockService.cluster("upgrade-" + UUID.randomUUID()), released);
+        takeTurns(LockService.cluster("upgrade-" + UUID.randomUUID()), v1);
     }
 
     @Test
     void nodes_share_keys_in_lock_files() throws Exception {
-        takeTurns(LockService.files(directory.resolve("locks")), released);
+        takeTurns(LockService.files(directory.resolve("locks")), v1);
     }
 
     /**
@@ -89,7 +94,7 @@ class OldBesideNewIT {
     @Test
     void nodes_certify_each_others_death() throws Exception {
         LockService service = LockService.postgres(database(), "--listen", "ADDRESS", "--lease", "40s", "-v");
-        Running holder = node(service, "job", released);
+        Running holder = node(service, "job", v1);
         holder.await(TOKEN);
         for (int i = 0; i < 2; i++) {
             Running standby = node(service, "job", other(holder.version()), holder);
@@ -104,6 +109,75 @@ class OldBesideNewIT {
         }
     }
 
+    @Test
+    void nodes_of_0_2_0_cooperate_on_tables_that_they_made() throws Exception {
+        pauseAndResume(LockService.tables(jdbcDatabase()), v2, present);
+    }
+
+    @Test
+    void nodes_of_0_2_0_cooperate_on_tables_that_this_version_made() throws Exception {
+        pauseAndResume(LockService.tables(jdbcDatabase()), present, v2);
+    }
+
+    @Test
+    void nodes_of_0_2_0_cooperate_on_postgres() throws Exception {
+        moveAndKill(LockService.postgres(database()), present, v2);
+    }
+
+    @Test
+    void nodes_of_0_2_0_cooperate_on_postgres_with_a_ledger() throws Exception {
+        pauseAndResume(LockService.postgres(database(), "--ledger"), v2, present);
+    }
+
+    @Test
+    void nodes_of_0_2_0_cooperate_in_a_peer_cluster() throws Exception {
+        moveAndKill(LockService.cluster("upgrade-" + UUID.randomUUID()), v2, present);
+    }
+
+    @Test
+    void nodes_of_0_2_0_cooperate_in_lock_files() throws Exception {
+        pauseAndResume(LockService.files(directory.resolve("locks")), present, v2);
+    }
+
+    /** The key moves to a node of the second version on request, and returns when that node is killed. Returns the holder. */
+    private Running moveAndKill(LockService service, Version first, Version second) throws Exception {
+        Running one = node(service, "job", first);
+        long firstToken = token(one);
+        Running two = node(service, "job", second, one);
+        awaitStandby(two, one);
+        ask(service, second, List.of(one), "where", "job").await(one.name());
+
+        ask(service, first, List.of(two), "move", "job", "--to", two.name()).awaitSuccess();
+
+        long secondToken = token(two);
+        Running three = node(service, "job", first, two);
+        awaitStandby(three, two);
+        one.terminate();
+
+        two.kill();
+
+        assertThat(List.of(firstToken, secondToken, token(three))).isSorted().doesNotHaveDuplicates();
+        return three;
+    }
+
+    /** After {@link #moveAndKill}, one version writes the note of a pause. The other one obeys it and removes it. */
+    private void pauseAndResume(LockService service, Version first, Version second) throws Exception {
+        Running holder = moveAndKill(service, first, second);
+        ask(service, first, List.of(), "pause", "job").awaitSuccess();
+        holder.terminate();
+        Running later = node(service, "job", second);
+        later.await("the key job is paused");
+
+        ask(service, second, List.of(), "resume", "job").awaitSuccess();
+
+        assertThat(token(later)).isGreaterThan(token(holder));
+    }
+
+    private static String jdbcDatabase() {
+        PostgresServer server = PostgresServer.shared(18);
+        return server.url(server.newDatabase());
+    }
+
     private static String database() {
         PostgresServer server = PostgresServer.shared(18);
         return server.libpqUrl(server.newDatabase());
@@ -112,7 +186,7 @@ class OldBesideNewIT {
     private void shareLedger(Version first) throws Exception {
         LockService service = LockService.postgres(database(), "--ledger");
         List<String> holders = takeTurns(service, first);
-        for (Version version : List.of(released, present)) {
+        for (Version version : List.of(v1, present)) {
             Running history = ask(service, version, List.of(), "history", "--json");
             for (String holder : holders) {
                 history.await("\"node\" : \"" + holder + "\"");
@@ -159,7 +233,7 @@ class OldBesideNewIT {
     }
 
     private void assertBothSee(LockService service, Running holder, Running standby) throws Exception {
-        for (Version version : List.of(released, present)) {
+        for (Version version : List.of(v1, present)) {
             Running status = ask(service, version, List.of(holder, standby), "status", "--watch");
             status.await(" on " + holder.name() + (service.listsStandbys() ? ".* waiting: " + standby.name() : "\\b"));
             status.kill();
@@ -167,7 +241,7 @@ class OldBesideNewIT {
     }
 
     private static Version other(Version version) {
-        return version.equals(released) ? present : released;
+        return version.equals(v1) ? present : v1;
     }
 
     private static long token(Running node) throws InterruptedException {

@@ -56,6 +56,14 @@ final class Running {
         return story.await(name, expression);
     }
 
+    /** Waits until it ends by itself, and fails unless its status is 0. */
+    void awaitSuccess() throws InterruptedException {
+        await(Story.ENDED);
+        if (process.waitFor() != 0) {
+            throw new AssertionError(name + " ended with status " + process.exitValue() + "." + story);
+        }
+    }
+
     /** Asks it to end, and waits until it has. */
     void terminate() throws InterruptedException {
         process.toHandle().destroy();

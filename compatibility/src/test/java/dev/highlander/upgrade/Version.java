@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A version of the {@code highlander} command.
@@ -16,8 +17,10 @@ import java.util.List;
  * @param jar the single jar that holds all of it
  */
 record Version(String name, Path jar) {
-    /** The commit that was released. */
-    private static final String COMMIT = "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82";
+    /** The commits of the releases. */
+    private static final Map<String, String> COMMITS = Map.of(
+            "0.1.0", "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82",
+            "0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac");
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
     private static final File NOTHING = new File("/dev/null");
@@ -27,27 +30,27 @@ record Version(String name, Path jar) {
         return new Version("new", repository().resolve(JAR));
     }
 
-    /** The released version. It is built from the repository's history once, and kept until the next {@code clean}. */
-    static Version released() throws IOException, InterruptedException {
-        Path directory = Path.of("target", "released").toAbsolutePath();
-        Path kept = directory.resolve("highlander-" + COMMIT + ".jar");
+    /** A released version. It is built from the repository's history once, and kept until the next {@code clean}. */
+    static Version released(String number) throws IOException, InterruptedException {
+        Path directory = Path.of("target", "released", number).toAbsolutePath();
+        Path kept = directory.resolve("highlander.jar");
         if (!Files.exists(kept)) {
             Path sources = Files.createDirectories(directory.resolve("sources"));
-            build(sources, directory.resolve("build.log"));
+            build(COMMITS.get(number), sources, directory.resolve("build.log"));
             Files.move(sources.resolve(JAR), kept, StandardCopyOption.ATOMIC_MOVE);
         }
-        return new Version("old", kept);
+        return new Version("v" + number.replace('.', '_'), kept);
     }
 
-    private static void build(Path sources, Path log) throws IOException, InterruptedException {
+    private static void build(String commit, Path sources, Path log) throws IOException, InterruptedException {
         Path archive = sources.resolveSibling("sources.tar");
         execute(
                 repository(),
                 log,
-                "The released version is built from commit " + COMMIT
+                "The released version is built from commit " + commit
                         + ", which git can't read. If this clone is shallow,"
                         + " fetch all of its history: \"git fetch --unshallow\", or \"fetch-depth: 0\" in GitHub Actions.",
-                List.of("git", "archive", "--output=" + archive, COMMIT));
+                List.of("git", "archive", "--output=" + archive, commit));
         execute(sources, log, "The sources can't be unpacked.", List.of("tar", "-xf", archive.toString()));
         execute(
                 sources,
