@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.Condition.Problem;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ public final class DatabaseUrl {
     private final boolean hasPassword;
     private final @Nullable PasswordFile passwords;
     private final List<String> leftOut;
+    private final List<Problem> warnings;
 
     /** {@code leftOut} are parameters that only other clients know. */
     DatabaseUrl(
@@ -38,8 +40,10 @@ public final class DatabaseUrl {
             Properties properties,
             boolean hasPassword,
             @Nullable PasswordFile passwords,
-            List<String> leftOut) {
+            List<String> leftOut,
+            List<Problem> warnings) {
         this.leftOut = leftOut;
+        this.warnings = warnings;
         this.jdbcUrl = jdbcUrl;
         this.properties = properties;
         this.hasPassword = hasPassword;
@@ -101,6 +105,11 @@ public final class DatabaseUrl {
                 + (leftOut.contains("pgbouncer")
                         ? " If it leads to a pooler, that has to pool by session, or Highlander needs a URL of its own."
                         : ""));
+    }
+
+    /** The files for encryption that libpq would use and the driver does not. */
+    List<Problem> warnings() {
+        return warnings;
     }
 
     /** The number of hosts. */
@@ -170,12 +179,12 @@ public final class DatabaseUrl {
     public DatabaseUrl withPassword(String password) {
         Properties more = properties();
         PGProperty.PASSWORD.set(more, Objects.requireNonNull(password, "password"));
-        return new DatabaseUrl(jdbcUrl, more, true, null, leftOut);
+        return new DatabaseUrl(jdbcUrl, more, true, null, leftOut, warnings);
     }
 
     /** The same with other properties. */
     DatabaseUrl withProperties(Properties others) {
-        return new DatabaseUrl(jdbcUrl, others, hasPassword, passwords, leftOut);
+        return new DatabaseUrl(jdbcUrl, others, hasPassword, passwords, leftOut, warnings);
     }
 
     /** {@link #jdbcUrl()}, which has no secrets. */

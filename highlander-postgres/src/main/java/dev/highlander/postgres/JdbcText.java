@@ -48,7 +48,8 @@ final class JdbcText {
                 List.of(PGProperty.PG_HOST, PGProperty.PG_PORT, PGProperty.PG_DBNAME, PGProperty.SERVICE)) {
             read.remove(each.getName());
         }
-        return new DatabaseUrl(jdbcUrl, read, read.containsKey(PGProperty.PASSWORD.getName()), null, List.of());
+        return new DatabaseUrl(
+                jdbcUrl, read, read.containsKey(PGProperty.PASSWORD.getName()), null, List.of(), List.of());
     }
 
     private static List<String> addresses(Properties read) {

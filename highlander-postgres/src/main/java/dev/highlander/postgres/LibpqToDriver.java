@@ -1,8 +1,10 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.postgres.LibpqSettings.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,22 +60,26 @@ final class LibpqToDriver {
             "pool_health_check_period",
             "prepared_statement_cache_size");
 
-    /** Settings that have the same values in the driver, under another name. */
-    private static final Map<String, PGProperty> SAME = Map.of(
-            "user", PGProperty.USER,
-            "password", PGProperty.PASSWORD,
-            "application_name", PGProperty.APPLICATION_NAME,
-            "connect_timeout", PGProperty.CONNECT_TIMEOUT,
-            "channel_binding", PGProperty.CHANNEL_BINDING,
-            "gssencmode", PGProperty.GSS_ENC_MODE,
-            "gsslib", PGProperty.GSS_LIB,
-            "krbsrvname", PGProperty.KERBEROS_SERVER_NAME,
-            "sslnegotiation", PGProperty.SSL_NEGOTIATION,
-            "require_auth", PGProperty.REQUIRE_AUTH);
+    /**
+     * Settings that have the same values in the driver, under another name. These are texts, because the application chooses the
+     * driver, and an older one lacks some constants of {@link PGProperty}.
+     */
+    private static final Map<String, String> SAME = Map.of(
+            "user", "user",
+            "password", "password",
+            "application_name", "ApplicationName",
+            "connect_timeout", "connectTimeout",
+            "channel_binding", "channelBinding",
+            "gssencmode", "gssEncMode",
+            "gsslib", "gsslib",
+            "krbsrvname", "kerberosServerName",
+            "sslnegotiation", "sslNegotiation",
+            "require_auth", "requireAuth");
 
     private final Map<String, String> given;
     private final LibpqSettings settings;
     private final Properties properties = new Properties();
+    private final List<Problem> warnings = new ArrayList<>();
 
     private LibpqToDriver(Map<String, String> given, Map<String, String> environment) {
         this.given = given;
@@ -110,12 +116,7 @@ final class LibpqToDriver {
 
     private DatabaseUrl translate() {
         given.forEach(this::ofDriver);
-        SAME.forEach((name, property) -> {
-            String value = settings.value(name);
-            if (!value.isEmpty()) {
-                property.set(properties, value);
-            }
-        });
+        SAME.forEach(this::same);
         Setting keepAlives = settings.get("keepalives");
         if (keepAlives != null) {
             PGProperty.TCP_KEEP_ALIVE.set(properties, keepAlives.value().equals("1"));
@@ -135,7 +136,22 @@ final class LibpqToDriver {
                 new PasswordFile(
                         settings.passwordFile(),
                         hosts.stream().map(LibpqHost::inPasswordFile).toList()),
-                given.keySet().stream().filter(OF_OTHER_CLIENTS::contains).toList());
+                given.keySet().stream().filter(OF_OTHER_CLIENTS::contains).toList(),
+                List.copyOf(warnings));
+    }
+
+    /** The driver would ignore a property that it does not know, even one that protects the log-in. */
+    private void same(String name, String ofDriver) {
+        Setting setting = settings.get(name);
+        if (setting == null || setting.value().isEmpty()) {
+            return;
+        }
+        if (PGProperty.forName(ofDriver) == null) {
+            throw new IllegalArgumentException(
+                    setting.origin() + " has " + name
+                            + ", which this version of the Postgres driver can't follow. Use pgjdbc 42.7.11 or newer, or leave it out.");
+        }
+        properties.setProperty(ofDriver, setting.value());
     }
 
     /** Parameters that only the driver knows work in a URL of libpq's form, too. */
@@ -194,14 +210,11 @@ final class LibpqToDriver {
     }
 
     private void encryption() {
-        for (PGProperty file : List.of(PGProperty.SSL_CERT, PGProperty.SSL_KEY, PGProperty.SSL_PASSWORD)) {
-            String value = settings.value(file.getName());
-            if (!value.isEmpty()) {
-                file.set(properties, value);
-            }
-        }
         String authorities = settings.value("sslrootcert");
         boolean ofSystem = authorities.equals("system");
+        // A factory of the user's own gets the settings of the certificate, and may use them.
+        boolean dropsCertificate = ofSystem && PGProperty.SSL_FACTORY.getOrNull(properties) == null;
+        ClientCertificate.set(settings, dropsCertificate, properties).ifPresent(warnings::add);
         String mode = mode(ofSystem);
         if (!authorities.isEmpty() && !ofSystem) {
             PGProperty.SSL_ROOT_CERT.set(properties, authorities);
@@ -220,6 +233,15 @@ final class LibpqToDriver {
         if (VERIFYING.contains(mode)) {
             refuse("sslcrl", "asks for a list of revoked certificates");
             refuse("sslcrldir", "asks for a list of revoked certificates");
+            Path revoked = settings.certificates("root.crl");
+            if (!ofSystem && Files.exists(revoked)) {
+                // Not refused: nobody has named this file for Highlander, and nodes of earlier versions run beside it.
+                warnings.add(new Problem(
+                        "REVOCATIONS",
+                        "The Java driver does not read " + revoked
+                                + ", so it accepts a server whose certificate is revoked there.",
+                        "If one is revoked, replace its authority and name the new one as sslrootcert."));
+            }
         }
         if (settings.value("sslcertmode").equals("require")) {
             refuse("sslcertmode", "asks for a server that demands a certificate");

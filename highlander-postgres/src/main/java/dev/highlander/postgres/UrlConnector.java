@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import org.postgresql.PGProperty;
 
 /** Makes connections from a URL, or to the database of a data source without taking them from it. */
 final class UrlConnector implements Connector {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
     private static final int QUESTION_MILLIS = 10_000;
     /** A property that older drivers do not have, so {@link PGProperty} may lack it. */
     private static final String CLASS_LOADER_STRATEGY = "classLoaderStrategy";
@@ -27,6 +29,9 @@ final class UrlConnector implements Connector {
     private static final Map<String, UrlConnector> BY_TICKET = new ConcurrentHashMap<>();
 
     private static final AtomicLong LAST_TICKET = new AtomicLong();
+
+    /** The warnings that are in the log already. */
+    private static final Set<Problem> LOGGED = ConcurrentHashMap.newKeySet();
 
     private final Supplier<DatabaseUrl> source;
     private volatile DatabaseUrl url;
@@ -52,6 +57,11 @@ final class UrlConnector implements Connector {
         this.url = source.get();
         this.more = more;
         this.node = node;
+        for (Problem warning : url.warnings()) {
+            if (LOGGED.add(warning)) {
+                LOG.log(System.Logger.Level.WARNING, warning.what() + " " + warning.remedy());
+            }
+        }
     }
 
     /** Connects as {@code source} would at that moment. */
@@ -175,12 +185,29 @@ final class UrlConnector implements Connector {
         try {
             connection = new Driver().connect(url.jdbcUrl(), properties);
         } catch (SQLException e) {
-            throw explained(e);
+            Optional<Problem> ofKey =
+                    ClientCertificate.unreadable(e, properties).or(() -> unsentCertificate(e));
+            throw ofKey.isPresent() ? new RefusedException(ofKey.get(), e) : explained(e);
         }
         if (connection == null) {
             throw new RefusedException(Problems.noConnection("The Postgres driver does not take " + url + "."));
         }
         return connection;
+    }
+
+    /** Adds why no client certificate was sent, if the server's rules refused the log-in. */
+    private Optional<Problem> unsentCertificate(SQLException e) {
+        if (!"28000".equals(e.getSQLState())) {
+            return Optional.empty();
+        }
+        Problem refusal = Problems.of(e, where());
+        return url.warnings().stream()
+                .filter(warning -> warning.code().equals(ClientCertificate.CODE))
+                .findFirst()
+                .map(unsent -> new Problem(
+                        refusal.code(),
+                        refusal.what() + " " + unsent.what(),
+                        unsent.remedy() + " " + refusal.remedy()));
     }
 
     /** Adds the result of the password file if a password was refused or is missing. */

@@ -1,0 +1,69 @@
+package dev.highlander.oldest;
+
+import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.DatabaseUrl;
+import dev.highlander.postgres.PostgresDirectory;
+import dev.highlander.spring.ClusterSingleton;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** Runs a scheduled singleton with the application's pool, prints what the actuator and a {@code postgres://} URL show, and ends. */
+@EnableAutoConfiguration
+@EnableScheduling
+class Application {
+    private final CountDownLatch ran = new CountDownLatch(1);
+    private final DataSource pool;
+
+    Application(DataSource pool) {
+        this.pool = pool;
+    }
+
+    @ClusterSingleton("reports")
+    @Scheduled(cron = "* * * * * *")
+    void report() throws SQLException {
+        try (Connection connection = pool.getConnection()) {
+            if (connection.isValid(60)) {
+                ran.countDown();
+            }
+        }
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        try (ConfigurableApplicationContext context = SpringApplication.run(Application.class, arguments)) {
+            context.getBean(Application.class).ran.await();
+            Environment settings = context.getEnvironment();
+            for (String path : new String[] {"highlander", "health", "metrics"}) {
+                print(path, "http://127.0.0.1:" + settings.getProperty("local.server.port") + "/actuator/" + path);
+            }
+            String url = settings.getRequiredProperty("libpq.url");
+            PostgresDirectory.read(DatabaseUrl.parse(url), Namespace.DEFAULT, Duration.ofMinutes(1))
+                    .forEach(status -> System.out.println("directory: " + status));
+            try {
+                DatabaseUrl accepted = DatabaseUrl.parse(url, Map.of("PGREQUIREAUTH", "scram-sha-256"));
+                System.out.println("require_auth: accepted for " + accepted);
+            } catch (IllegalArgumentException e) {
+                System.out.println("require_auth: " + e.getMessage());
+            }
+        }
+    }
+
+    private static void print(String name, String address) throws IOException {
+        try (InputStream answer = URI.create(address).toURL().openStream()) {
+            System.out.println(name + ": " + new String(answer.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+}
