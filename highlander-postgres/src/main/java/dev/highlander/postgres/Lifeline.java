@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Shows other nodes that this process lives. It listens, and answers challenges that only a process with its {@link
@@ -31,7 +32,10 @@ import java.util.function.Consumer;
  * seconds to send them, a few hundred connections, and one remark for each peer that sends something else.
  */
 public final class Lifeline {
-    /** Further connections are closed at once, which proves nothing to anybody. */
+    /**
+     * A further connection replaces the oldest one that has not sent a challenge, or else is closed at once. Neither proves
+     * anything to anybody.
+     */
     static final int CONNECTIONS = 256;
 
     static final int CONNECTIONS_OF_A_PEER = 32;
@@ -50,6 +54,8 @@ public final class Lifeline {
         private final InetSocketAddress at;
         private final LifelineVisitor visitor;
         private final ByteBuffer out = ByteBuffer.allocate(LifelineProof.ANSWER).limit(0);
+        private final long since = System.nanoTime();
+        private boolean challenged;
 
         Caller(InetSocketAddress from, InetSocketAddress at, LifelineVisitor visitor) {
             this.peer = from.getAddress();
@@ -203,10 +209,12 @@ public final class Lifeline {
         try {
             InetSocketAddress from = (InetSocketAddress) channel.getRemoteAddress();
             InetAddress peer = from.getAddress();
-            int before = peers.getOrDefault(peer, 0);
-            if (selector.keys().size() > CONNECTIONS || before >= CONNECTIONS_OF_A_PEER) {
-                remark(peer, "has too many connections; new ones are closed");
-                return;
+            boolean itsOwn = peers.getOrDefault(peer, 0) >= CONNECTIONS_OF_A_PEER;
+            if (itsOwn || selector.keys().size() > CONNECTIONS) {
+                remark(peer, "has too many connections; some are closed");
+                if (!closeOldestSilent(caller -> !itsOwn || caller.peer.equals(peer))) {
+                    return;
+                }
             }
             channel.configureBlocking(false);
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -220,6 +228,24 @@ public final class Lifeline {
                 channel.close();
             }
         }
+    }
+
+    /** Returns false if all of those callers have sent a challenge. */
+    private boolean closeOldestSilent(Predicate<Caller> among) {
+        SelectionKey oldest = null;
+        for (SelectionKey key : selector.keys()) {
+            if (key.isValid()
+                    && key.attachment() instanceof Caller caller
+                    && !caller.challenged
+                    && among.test(caller)
+                    && (oldest == null || caller.since - ((Caller) oldest.attachment()).since < 0)) {
+                oldest = key;
+            }
+        }
+        if (oldest != null) {
+            close(oldest, (Caller) oldest.attachment());
+        }
+        return oldest != null;
     }
 
     private void talk(SelectionKey key, Caller caller) {
@@ -253,6 +279,7 @@ public final class Lifeline {
                             .clear()
                             .put(LifelineProof.answer(run, caller.at, caller.from, caller.visitor.challenge()))
                             .flip();
+                    caller.challenged = true;
                     caller.visitor.answering(now);
                     return write(key, caller);
                 }

@@ -184,6 +184,7 @@ class LifelineTest {
         List<Socket> kept = new ArrayList<>();
         for (int i = 0; i < Lifeline.CONNECTIONS_OF_A_PEER; i++) {
             kept.add(dial());
+            assertThat(answers(kept.get(i), run, 1)).isTrue();
         }
         assertThat(endOf(dial())).isTrue();
         for (Socket each : kept) {
@@ -196,6 +197,18 @@ class LifelineTest {
         while (!isKept(next)) {
             next = dial(); // the end of the other one may not have been seen
         }
+    }
+
+    @Test
+    void slow_connections_make_room_for_a_standby_and_push_none_out() throws Exception {
+        Socket earlier = dial();
+        assertThat(answers(earlier, run, 1)).isTrue();
+        for (int i = 0; i < 2 * Lifeline.CONNECTIONS_OF_A_PEER; i++) {
+            dial();
+        }
+
+        assertThat(isKept(dial())).isTrue();
+        assertThat(isKept(earlier)).isTrue();
     }
 
     private boolean isKept(Socket socket) {

@@ -1,54 +1,47 @@
 package dev.highlander.cli.run;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Answers by HTTP how a run is. It changes nothing, and has nothing to tell that is secret. */
 public final class StatusServer {
-    /** Seconds; a client that takes longer to ask, or to hear, is hung up on. */
-    private static final String LONGEST_EXCHANGE = "10";
-    /** Each takes a descriptor, and without one highlander can't tell the guard that the command may run on. */
-    private static final int MOST_CONNECTIONS = 64;
+    private static final String OK = "200 OK";
+    private static final String UNAVAILABLE = "503 Service Unavailable";
 
-    private static final String NOT_YET = "{\"error\":\"starting\"}";
-
-    private final HttpServer server;
+    private final HttpPort port;
     private volatile @Nullable Pages pages;
 
     /** The pages of a run, from which requests are answered. */
     private record Pages(StatusPage status, MetricsPage metrics) {}
 
-    private StatusServer(HttpServer server) {
-        this.server = server;
+    private record Reply(String status, String type, String body) {
+        static Reply json(String status, String json) {
+            return new Reply(status, "application/json", json + "\n");
+        }
+
+        static Reply error(String status, String words) {
+            return json(status, "{\"error\":\"" + words + "\"}");
+        }
+
+        byte[] bytes(boolean withBody) {
+            String head = "HTTP/1.1 " + status + "\r\nContent-Type: " + type + "\r\nContent-Length: "
+                    + body.getBytes(StandardCharsets.UTF_8).length
+                    + "\r\nAllow: GET, HEAD\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n";
+            return (withBody ? head + body : head).getBytes(StandardCharsets.UTF_8);
+        }
+    }
+
+    private StatusServer(HttpPort port) {
+        this.port = port;
     }
 
     /** From now on it answers that it is starting. */
     static StatusServer open(InetSocketAddress address) throws IOException {
-        // Without it a reply takes 40 ms: half of it waits for the acknowledgement of the other half.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
-        System.setProperty("sun.net.httpserver.maxReqTime", LONGEST_EXCHANGE);
-        System.setProperty("sun.net.httpserver.maxRspTime", LONGEST_EXCHANGE);
-        System.setProperty("sun.net.httpserver.idleInterval", LONGEST_EXCHANGE);
-        System.setProperty("jdk.httpserver.maxConnections", Integer.toString(MOST_CONNECTIONS));
-        StatusServer made = new StatusServer(HttpServer.create(address, 0));
-        AtomicInteger threads = new AtomicInteger();
-        // One for each connection, while there is something to read: who is slow holds up nobody else.
-        made.server.setExecutor(new ThreadPoolExecutor(
-                0, 2 * MOST_CONNECTIONS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> {
-                    Thread thread = new Thread(work, "highlander-http-" + threads.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                }));
-        made.server.createContext("/", made::answer);
-        made.server.start();
+        StatusServer made = new StatusServer(new HttpPort(address));
+        made.port.serve(request -> made.answer(request).bytes(!request.method().equals("HEAD")));
         return made;
     }
 
@@ -58,7 +51,7 @@ public final class StatusServer {
 
     /** Where it really listens. */
     String address() {
-        return "http://" + shown(server.getAddress());
+        return "http://" + shown(port.address());
     }
 
     static String shown(InetSocketAddress address) {
@@ -69,45 +62,30 @@ public final class StatusServer {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            exchange.getRequestBody().close();
-            String method = exchange.getRequestMethod();
-            Pages present = pages;
-            if (!method.equals("GET") && !method.equals("HEAD")) {
-                exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-                reply(exchange, 405, "{\"error\":\"only GET and HEAD are answered\"}");
-            } else if (present == null) {
-                reply(exchange, 503, NOT_YET);
-            } else {
-                answer(exchange, present);
-            }
+    private Reply answer(RequestHead request) {
+        if (request.isTooLarge()) {
+            return Reply.error(
+                    "431 Request Header Fields Too Large", "a request may have " + RequestHead.MOST_BYTES + " bytes");
         }
+        Optional<String> path = request.path();
+        if (path.isEmpty()) {
+            return Reply.error("400 Bad Request", "this is not an HTTP request");
+        }
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            return Reply.error("405 Method Not Allowed", "only GET and HEAD are answered");
+        }
+        Pages present = pages;
+        return present == null ? Reply.error(UNAVAILABLE, "starting") : answer(path.get(), present);
     }
 
-    private static void answer(HttpExchange exchange, Pages pages) throws IOException {
+    private static Reply answer(String path, Pages pages) {
         StatusPage page = pages.status;
-        switch (exchange.getRequestURI().getPath()) {
-            case "/health" -> reply(exchange, page.isHealthy() ? 200 : 503, page.health());
-            case "/ready" -> reply(exchange, page.isReady() ? 200 : 503, page.readiness());
-            case "/", "/state" -> reply(exchange, 200, page.state());
-            case "/metrics" -> reply(exchange, 200, MetricsPage.TYPE, pages.metrics.text());
-            default -> reply(exchange, 404, "{\"error\":\"there are /health, /ready, /state and /metrics\"}");
-        }
-    }
-
-    private static void reply(HttpExchange exchange, int status, String json) throws IOException {
-        reply(exchange, status, "application/json", json + "\n");
-    }
-
-    private static void reply(HttpExchange exchange, int status, String type, String text) throws IOException {
-        byte[] body = text.getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", type);
-        exchange.getResponseHeaders().set("Cache-Control", "no-store");
-        boolean head = exchange.getRequestMethod().equals("HEAD");
-        exchange.sendResponseHeaders(status, head ? -1 : body.length);
-        if (!head) {
-            exchange.getResponseBody().write(body);
-        }
+        return switch (path) {
+            case "/health" -> Reply.json(page.isHealthy() ? OK : UNAVAILABLE, page.health());
+            case "/ready" -> Reply.json(page.isReady() ? OK : UNAVAILABLE, page.readiness());
+            case "/", "/state" -> Reply.json(OK, page.state());
+            case "/metrics" -> new Reply(OK, MetricsPage.TYPE, pages.metrics.text());
+            default -> Reply.error("404 Not Found", "there are /health, /ready, /state and /metrics");
+        };
     }
 }

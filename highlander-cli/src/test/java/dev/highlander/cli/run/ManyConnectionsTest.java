@@ -27,7 +27,7 @@ class ManyConnectionsTest {
     }
 
     @Test
-    void one_too_many_is_hung_up_on() throws Exception {
+    void the_oldest_is_closed_when_there_are_too_many() throws Exception {
         InetAddress here = InetAddress.getLoopbackAddress();
         StatusServer server = StatusServer.open(new InetSocketAddress(here, 0));
         int port = URI.create(server.address()).getPort();
@@ -36,8 +36,8 @@ class ManyConnectionsTest {
             open.add(new Socket(here, port));
         }
 
-        Socket last = open.get(79);
-        last.setSoTimeout(8_000); // less than what an idle one has
-        assertThat(last.getInputStream().read()).isEqualTo(-1);
+        Socket first = open.get(0);
+        first.setSoTimeout(8_000); // less than what an idle one has
+        assertThat(first.getInputStream().read()).isEqualTo(-1);
     }
 }

@@ -2,9 +2,7 @@ package dev.highlander.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -13,14 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Four clients that began a request and did not end it once kept {@code /health} from everybody else, for ten seconds and then
- * again: an orchestrator took the run for ill.
+ * Clients that began a request and did not end it once kept {@code /health} from everybody else, so an orchestrator took the run
+ * for ill. With large headers they filled the heap, and the command died.
  */
 class SlowClientsTest {
     private final List<Socket> open = new ArrayList<>();
+    private int port;
 
     @AfterEach
     void hangUp() throws IOException {
@@ -29,26 +29,49 @@ class SlowClientsTest {
         }
     }
 
-    private Socket ask(int port, String request) throws IOException {
+    @BeforeEach
+    void listen() throws IOException {
+        StatusServer server = StatusServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        port = URI.create(server.address()).getPort();
+    }
+
+    private Socket ask(String request) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         open.add(socket);
+        socket.setSoTimeout(8_000); // less than what a slow one has
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         return socket;
     }
 
+    private String answerTo(String request) throws IOException {
+        return new String(ask(request).getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    }
+
     @Test
-    void who_is_quick_is_answered_meanwhile() throws Exception {
-        StatusServer server = StatusServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        int port = URI.create(server.address()).getPort();
-        for (int i = 0; i < 10; i++) {
-            ask(port, "GET /health HTTP/1.1\r\nHost:");
+    void a_quick_client_is_answered_meanwhile() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            ask("GET /health HTTP/1.1\r\nHost:");
         }
 
-        Socket quick = ask(port, "GET /health HTTP/1.1\r\nHost: here\r\n\r\n");
+        assertThat(answerTo("GET /health HTTP/1.1\r\nConnection: close\r\n\r\n"))
+                .endsWith("{\"error\":\"starting\"}\n");
+    }
 
-        quick.setSoTimeout(8_000); // less than what a slow one has
-        BufferedReader answer =
-                new BufferedReader(new InputStreamReader(quick.getInputStream(), StandardCharsets.US_ASCII));
-        assertThat(answer.readLine()).startsWith("HTTP/1.1 503"); // it is starting
+    @Test
+    void a_large_request_is_refused_before_it_ends() throws Exception {
+        assertThat(answerTo("GET /health HTTP/1.1\r\nCookie: " + "a".repeat(370_000)))
+                .startsWith("HTTP/1.1 431");
+        assertThat(answerTo("GET /" + "a".repeat(370_000))).startsWith("HTTP/1.1 431");
+    }
+
+    @Test
+    void unusual_requests_get_an_answer() throws Exception {
+        assertThat(answerTo("\r\nHEAD /health?a=b HTTP/1.0\n\n"))
+                .startsWith("HTTP/1.1 503")
+                .endsWith("\r\n\r\n");
+        assertThat(answerTo("POST / HTTP/1.1\r\nContent-Length: 99999\r\n\r\n" + "a".repeat(99_999)))
+                .startsWith("HTTP/1.1 405");
+        assertThat(answerTo("GET /% HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400");
+        assertThat(answerTo("hello\r\n\r\n")).startsWith("HTTP/1.1 400");
     }
 }
