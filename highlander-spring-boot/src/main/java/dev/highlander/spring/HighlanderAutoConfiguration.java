@@ -48,6 +48,9 @@ public class HighlanderAutoConfiguration {
             ConfigurableListableBeanFactory beans,
             Environment environment,
             ObjectProvider<ApplicationDatabases> databases) {
+        if (properties.postgres().ledger()) {
+            InitializedDatabase.await(beans);
+        }
         return new LocksFactory(properties, beans, environment, all(databases)).open();
     }
 
