@@ -8,8 +8,6 @@ import dev.highlander.jdbc.JdbcSchema;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.PostgresLedger;
-import dev.highlander.postgres.PostgresNotes;
-import dev.highlander.postgres.PostgresRuns;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +24,8 @@ import picocli.CommandLine.Option;
         description = {
             "For whoever makes tables in your database, or for Flyway or Liquibase. Nothing is connected to.",
             "",
-            "Without --database these are the statements for the ledger of a namespace on Postgres. They may be executed"
+            "Without --database these are the statements for the ledger of a namespace on Postgres, and for the"
+                    + " tables beside it. They may be executed"
                     + " again, and while nodes run: what is there stays, but for the longest lease, which they raise. With"
                     + " --database they make the tables in which --jdbc keeps keys, and are executed once.%n",
         },
@@ -111,10 +110,8 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         if (roles.stream().anyMatch(String::isBlank)) {
             throw FailedException.usage("--grant-to has an empty role. Give names, with a comma between two.");
         }
-        PostgresLedger.schema(namespace, schema, lease == null ? Lease.DEFAULT : lease, roles)
+        PostgresLedger.tables(namespace, schema, lease == null ? Lease.DEFAULT : lease, roles)
                 .forEach(each -> out.println(each + ";"));
-        PostgresRuns.schema(schema, roles).forEach(each -> out.println(each + ";"));
-        PostgresNotes.schema(schema, roles).forEach(each -> out.println(each + ";"));
         return ExitStatus.OK;
     }
 

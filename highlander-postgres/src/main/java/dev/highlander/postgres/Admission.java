@@ -1,9 +1,11 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.Lease;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -71,12 +73,27 @@ final class Admission {
         }
     }
 
-    /** Puts the server's own functions first in the search path. */
+    /**
+     * Readies a new connection, of a node or of a visitor. Puts the server's own functions first in the search path, and has the
+     * server end the session if its client is cut off.
+     */
     static void callServersOwn(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("select pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', 'pg_catalog',"
                     + " nullif(pg_catalog.current_setting('search_path'), '')), false)");
         }
+        limitSilence(connection, Duration.ZERO);
+    }
+
+    /**
+     * Has the server end the session after a silence of {@code planned} and a default lease. A session behind a pooler is left
+     * alone, because the setting might reach other clients.
+     */
+    static void limitSilence(Connection connection, Duration planned) throws SQLException {
+        long millis =
+                Math.min(Integer.MAX_VALUE, planned.plus(Lease.DEFAULT.length()).toMillis());
+        int backend = connection.unwrap(PGConnection.class).getBackendPID();
+        Query.one(connection, Sql.LIMIT_SILENCE + " and pg_backend_pid() = ?", Long.toString(millis), backend);
     }
 
     /** Listens to a channel. */
@@ -140,6 +157,7 @@ final class Admission {
         Map<String, String> needed = bounds.neededSettings();
         // Only a warning tells of a cancelled wait for a standby. Lower levels say nothing about the result.
         needed.put("client_min_messages", "warning");
+        Query.one(connection, Sql.LIMIT_SILENCE, Long.toString(bounds.silenceMillis()));
         Map<String, String> useful = bounds.usefulSettings();
         useful.put("application_name", DatabaseText.ofSession(settings.node().name()));
         // The statements are always the same, and each takes longer to plan than to execute.

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +17,14 @@ import org.jspecify.annotations.Nullable;
  * that can't be relied on. It comes after the lease locks were compared.
  */
 final class LedgerAdmission {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+
     private final Connection connection;
     private final Namespace namespace;
     private final Lease lease;
     private final @Nullable String wantedSchema;
     private final Timeline timeline;
+    private final long lockMillis;
 
     LedgerAdmission(Connection connection, SessionSettings settings, Timeline timeline) {
         this.connection = connection;
@@ -28,6 +32,7 @@ final class LedgerAdmission {
         this.lease = settings.lease();
         this.wantedSchema = settings.schema();
         this.timeline = timeline;
+        this.lockMillis = settings.lockMillis();
     }
 
     LedgerAccess admit() throws SQLException, RefusedException {
@@ -45,6 +50,7 @@ final class LedgerAdmission {
         if (lease.nanos() > ceiling.nanos()) {
             throw new RefusedException(LedgerProblems.aboveCeiling(table, lease, ceiling));
         }
+        complete(table);
         Lineage present = present();
         long system = present.system();
         Query.update(connection, LedgerSql.of(table, timeline).enter(), system, system, system);
@@ -58,7 +64,7 @@ final class LedgerAdmission {
             // Each statement sees what was committed before it began, and fails for no other session's sake.
             statement.execute("set default_transaction_isolation = 'read committed'");
             // Somebody else's lock on the table must not end the session, because keys without changes need no table.
-            statement.execute("set lock_timeout = " + lease.replyLimit() / 2_000_000);
+            statement.execute("set lock_timeout = " + lockMillis);
             // Rows that a policy hides are an error rather than no rows.
             statement.execute("set row_security = off");
             // The types of columns are compared by their names.
@@ -124,23 +130,35 @@ final class LedgerAdmission {
             }
         }
         create(table);
-        return table;
+        return Objects.requireNonNullElse(find(), table); // a faster node may have chosen another schema
     }
 
-    /** One node after the other: if two come at once, the second finds the table of the first. */
+    /**
+     * One node after the other: if two come at once, the second finds the table of the first. The lock belongs to the
+     * session, because the server ends a silent session, but not a silent transaction. An error ends the session, too.
+     */
     private void create(LedgerTable table) throws SQLException, RefusedException {
-        connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("select pg_advisory_xact_lock(" + Channels.nodes(namespace) + ", 0)");
-            if (find() == null) {
-                for (String each : LedgerSchema.statements(table, lease)) {
-                    statement.execute(each);
-                }
+        String lock = "(" + Channels.nodes(namespace) + ", 0)";
+        Query.one(connection, "select pg_advisory_lock" + lock);
+        if (find() == null) {
+            Query.together(connection, lockMillis, LedgerSchema.statements(table, lease));
+        }
+        Query.one(connection, "select pg_advisory_unlock" + lock);
+        connection.clearWarnings();
+    }
+
+    /** No key depends on the tables beside the ledger, so the node is admitted without them. */
+    private void complete(LedgerTable table) throws SQLException {
+        try {
+            SideTables.complete(connection, table, lockMillis);
+        } catch (SQLException e) {
+            if (Problems.isOfConnection(e)) {
+                throw e;
             }
-            connection.commit();
-        } finally {
-            connection.setAutoCommit(true);
-            connection.clearWarnings();
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Highlander could not create the tables beside the ledger " + table + ": " + Problems.message(e)
+                            + " Let an administrator execute what \"highlander schema\" prints.");
         }
     }
 

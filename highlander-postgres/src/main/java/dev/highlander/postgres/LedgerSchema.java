@@ -1,10 +1,6 @@
 package dev.highlander.postgres;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.Namespace;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -37,26 +33,6 @@ final class LedgerSchema {
     static final String NOT_ALLOWED = "42501";
 
     private LedgerSchema() {}
-
-    /**
-     * Creates a table that serves all namespaces. One node does so after the other, because two that create a table at once would disturb
-     * each other.
-     */
-    static void create(Connection connection, List<String> statements) throws SQLException {
-        connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("select pg_advisory_xact_lock(" + Channels.nodes(Namespace.DEFAULT) + ", 0)");
-            for (String each : statements) {
-                statement.execute(each);
-            }
-            connection.commit();
-        } catch (SQLException e) {
-            connection.rollback();
-            throw e;
-        } finally {
-            connection.setAutoCommit(true);
-        }
-    }
 
     /** The statements, and the grants that {@code roles} need to write in {@code table}. */
     static List<String> withGrants(List<String> statements, LedgerTable table, Collection<String> roles) {

@@ -63,6 +63,7 @@ public final class PostgresDirectory {
 
     private void ask(Connection connection, Duration patience) throws SQLException {
         String channel = Channels.channel(namespace);
+        Admission.limitSilence(connection, patience);
         try (Statement listen = connection.createStatement()) {
             Admission.listen(listen, channel);
         }

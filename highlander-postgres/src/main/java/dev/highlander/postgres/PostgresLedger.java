@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +25,8 @@ public final class PostgresLedger {
 
     /**
      * The statements that create the ledger of {@code namespace}, for databases in which nodes may not create tables.
-     * They may be executed again while nodes run. Then they only raise the longest lease.
+     * They may be executed again while nodes run. Then they only raise the longest lease. {@link #tables} adds the tables
+     * beside the ledger.
      *
      * @param namespace whose ledger
      * @param schema in which schema, which is there
@@ -37,6 +39,26 @@ public final class PostgresLedger {
             Namespace namespace, String schema, Lease longestLease, Collection<String> roles) {
         LedgerTable table = new LedgerTable(schema, LedgerTable.nameOf(namespace));
         return LedgerSchema.withGrants(LedgerSchema.statements(table, longestLease), table, roles);
+    }
+
+    /**
+     * The statements of {@link #schema}, and those that create the tables beside the ledger: for runs of commands, notes, and
+     * ticks of cron schedules. {@code highlander schema} prints them.
+     */
+    public static List<String> tables(
+            Namespace namespace, String schema, Lease longestLease, Collection<String> roles) {
+        List<String> all = new ArrayList<>(schema(namespace, schema, longestLease, roles));
+        for (SideTables each : SideTables.values()) {
+            all.addAll(each.statements(schema, roles));
+        }
+        return all;
+    }
+
+    /** Finds the schema that has the ledger of {@code namespace}; empty if there is no ledger. Blocks. */
+    public static Optional<String> locate(Connection connection, Namespace namespace) throws SQLException {
+        return LedgerAdmission.all(connection, namespace).stream()
+                .map(found -> found.table().schema())
+                .findFirst();
     }
 
     /**
@@ -62,7 +84,7 @@ public final class PostgresLedger {
         });
     }
 
-    /** The last terms of those locks that have one; of none if there is no ledger, or this role may not read it. */
+    /** The last terms of those locks that have one; of none if the ledger is missing, locked, or not readable for this role. */
     static Map<LockId, LedgerTerm> lastTerms(Connection connection, Namespace namespace, List<LockId> locks)
             throws SQLException {
         List<LedgerAdmission.Found> found = LedgerAdmission.all(connection, namespace);
@@ -74,7 +96,7 @@ public final class PostgresLedger {
         try {
             terms(connection, sql, List.of(locks)).forEach(each -> last.put(each.lock, each.term));
         } catch (SQLException e) {
-            if (!LedgerSchema.NOT_ALLOWED.equals(e.getSQLState())) {
+            if (!LedgerSchema.NOT_ALLOWED.equals(e.getSQLState()) && !Problems.isLeftUndone(e)) {
                 throw e;
             }
         }
@@ -85,7 +107,7 @@ public final class PostgresLedger {
 
     private static List<Held> terms(Connection connection, String sql, List<?> parameters) throws SQLException {
         DatabaseText text = DatabaseText.of(connection);
-        return Query.all(connection, sql, parameters, row -> {
+        return Query.all(connection, Query.within(Query.VISITOR_LOCK_MILLIS, sql), parameters, row -> {
             Timestamp ended = row.getTimestamp(11);
             LedgerTerm term = new LedgerTerm(
                     Key.parse(text.read(row.getString(5))),

@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.kit.MessageBoard;
@@ -22,6 +23,7 @@ public final class PostgresMessages {
     private final ConcurrentLinkedQueue<String> waiting = new ConcurrentLinkedQueue<>();
     private final MessageBoard board = new MessageBoard(waiting::add);
     private volatile boolean over;
+    private long sentAt = System.nanoTime();
 
     /**
      * What is done with the messages.
@@ -87,7 +89,8 @@ public final class PostgresMessages {
         for (String next = waiting.poll(); next != null; next = waiting.poll()) {
             texts.add("say " + next);
         }
-        if (!texts.isEmpty()) {
+        if (!texts.isEmpty() || System.nanoTime() - sentAt > Lease.DEFAULT.heartbeat()) {
+            sentAt = System.nanoTime(); // the server ends a silent session
             Query.one(connection, Sql.ANSWER, channel, connection.createArrayOf("text", texts.toArray()));
         }
     }

@@ -30,13 +30,13 @@ public final class PostgresNotes implements Notes {
     }
 
     /**
-     * The statements that make the table. They may be executed again, and while nodes run.
+     * The statements that make this table alone. {@link PostgresLedger#tables} has all tables.
      *
      * @param schema the schema of the ledger
      * @param roles who may use it, besides its owner
      */
     public static List<String> schema(String schema, Collection<String> roles) {
-        return LedgerNotes.schema(schema, roles);
+        return SideTables.NOTES.statements(schema, roles);
     }
 
     /** {@inheritDoc} There is no place for them if the namespace has no ledger, or if this role may not write in it. */
@@ -64,7 +64,7 @@ public final class PostgresNotes implements Notes {
             return ledgers.isEmpty()
                     ? Optional.empty()
                     : Optional.of(work.with(new LedgerNotes(
-                            link.connection(), ledgers.get(0).table().schema(), namespace)));
+                            link.connection(), ledgers.get(0).table(), namespace, Query.VISITOR_LOCK_MILLIS)));
         });
     }
 }

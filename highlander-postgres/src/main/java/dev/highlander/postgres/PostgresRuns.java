@@ -16,14 +16,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table beside the ledger, {@value #NAME}, that remembers how the runs of commands ended. So a job can be left out that has
+ * A table beside the ledger, {@code highlander_runs}, that remembers how the runs of commands ended. So a job can be left out that has
  * succeeded on another node a short time ago. All times are the server's.
  *
  * <p>All methods block, for seconds if the server does not answer. Each makes a connection of its own.
  */
 public final class PostgresRuns {
-    static final String NAME = "highlander_runs";
-
     private static final String NO_TABLE = "42P01";
     private static final String NOT_ALLOWED = LedgerSchema.NOT_ALLOWED;
     private static final String OF_LOCK = " where classid = ? and objid = ? and objsubid = ?";
@@ -64,33 +62,13 @@ public final class PostgresRuns {
     }
 
     /**
-     * The statements that make the table. They may be executed again, and while nodes run.
+     * The statements that make this table alone. {@link PostgresLedger#tables} has all tables.
      *
      * @param schema the schema of the ledger
      * @param roles who may use it, besides its owner
      */
     public static List<String> schema(String schema, Collection<String> roles) {
-        LedgerTable table = new LedgerTable(schema, NAME);
-        return LedgerSchema.withGrants(statements(table), table, roles);
-    }
-
-    private static List<String> statements(LedgerTable table) {
-        return List.of(
-                "create table if not exists " + table.sql() + " (\n"
-                        + "    classid integer not null, -- the lock: as in pg_locks\n"
-                        + "    objid integer not null,\n"
-                        + "    objsubid integer not null,\n"
-                        + "    token bigint not null, -- of the term\n"
-                        + "    key text not null,\n"
-                        + "    node text not null,\n"
-                        + "    began timestamp with time zone not null,\n"
-                        + "    ended timestamp with time zone not null,\n"
-                        + "    status integer,\n"
-                        + "    succeeded boolean not null,\n"
-                        + "    primary key (classid, objid, objsubid, token)\n"
-                        + ")",
-                "comment on table " + table.sql()
-                        + " is 'How the runs of commands ended that need a key of Highlander.'");
+        return SideTables.RUNS.statements(schema, roles);
     }
 
     /**
@@ -105,7 +83,7 @@ public final class PostgresRuns {
                             + " left join (select * from " + table.sql() + OF_LOCK
                             + " and succeeded and began > now() - ? * interval '1 millisecond' order by began desc limit 1) r on true";
             List<?> parameters = List.of(LockId.of(key, namespace), window.toMillis());
-            List<Look> one = Query.all(connection, latest, parameters, row -> {
+            List<Look> one = Query.all(connection, limited(latest), parameters, row -> {
                 Optional<Run> success = row.getString(3) == null ? Optional.empty() : Optional.of(run(connection, row));
                 return new Look(row.getTimestamp(1).toInstant(), success);
             });
@@ -138,7 +116,7 @@ public final class PostgresRuns {
                     + " succeeded = excluded.succeeded";
             Query.update(
                     connection,
-                    insert,
+                    limited(insert),
                     lock,
                     token,
                     text.write(key.toString()),
@@ -150,7 +128,7 @@ public final class PostgresRuns {
             String forget = "delete from " + table.sql() + OF_LOCK
                     + " and ended < now() - interval '30 days' and began < (select max(began) from " + table.sql()
                     + OF_LOCK + " and succeeded)";
-            return Query.update(connection, forget, lock, lock);
+            return Query.update(connection, limited(forget), lock, lock);
         });
     }
 
@@ -160,13 +138,14 @@ public final class PostgresRuns {
      * @throws UnavailableException if the server can't be asked
      */
     public List<Run> ofTerms(Collection<Long> tokens) {
-        return connected((connection, table) -> {
+        return besideLedger((connection, ledger) -> {
+            LedgerTable table = SideTables.RUNS.in(ledger.schema());
             String sql = "select now(), token, key, node, began, ended, status, succeeded from " + table.sql()
                     + " where token = any (?::bigint[])";
             try {
                 return Query.all(
                         connection,
-                        sql,
+                        limited(sql),
                         List.of(Query.array(tokens, Function.identity())),
                         row -> run(connection, row));
             } catch (SQLException e) {
@@ -191,44 +170,42 @@ public final class PostgresRuns {
                 row.getBoolean(8));
     }
 
-    /** Creates the table if it is missing. */
+    private static String limited(String sql) {
+        return Query.within(Query.VISITOR_LOCK_MILLIS, sql);
+    }
+
+    /** The table is missing if only nodes of an earlier version have connected, or if they may not create it. */
     private <T> T with(Work<T> work) {
-        return connected((connection, table) -> {
+        return besideLedger((connection, ledger) -> {
+            LedgerTable table = SideTables.RUNS.in(ledger.schema());
+            if (Query.one(connection, "select to_regclass(?)::text", table.sql()) == null) {
+                SideTables.complete(connection, ledger, Query.VISITOR_LOCK_MILLIS);
+            }
             try {
                 return work.on(connection, table);
             } catch (SQLException e) {
                 if (!NO_TABLE.equals(e.getSQLState())) {
                     throw e;
                 }
-                create(connection, table);
-                return work.on(connection, table);
+                throw new RefusedException(
+                        new Problem(
+                                "RUNS_MISSING",
+                                "There is no table " + table + ", and this role may not create it.",
+                                "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and"
+                                        + " schema and with --grant-to for this role."),
+                        e);
             }
         });
     }
 
-    private <T> T connected(Work<T> work) {
+    /** Gives {@code work} the table of the ledger. */
+    private <T> T besideLedger(Work<T> work) {
         return UrlConnector.ask(url, "highlander-runs", link -> {
             List<LedgerAdmission.Found> ledgers = LedgerAdmission.all(link.connection(), namespace);
             if (ledgers.isEmpty()) {
                 throw new RefusedException(LedgerProblems.noHistory(LedgerTable.nameOf(namespace)));
             }
-            return work.on(
-                    link.connection(), new LedgerTable(ledgers.get(0).table().schema(), NAME));
+            return work.on(link.connection(), ledgers.get(0).table());
         });
-    }
-
-    private static void create(Connection connection, LedgerTable table) throws SQLException, RefusedException {
-        try {
-            LedgerSchema.create(connection, statements(table));
-        } catch (SQLException e) {
-            if (NOT_ALLOWED.equals(e.getSQLState())) {
-                throw new RefusedException(new Problem(
-                        "RUNS_MISSING",
-                        "There is no table " + table + ", and this role may not create it.",
-                        "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and"
-                                + " schema and with --grant-to for this role."));
-            }
-            throw e;
-        }
     }
 }

@@ -437,7 +437,7 @@ final class Problems {
         return SECRET.matcher(said).replaceFirst("$1***.");
     }
 
-    private static String message(SQLException e) {
+    static String message(SQLException e) {
         String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         String line = message.lines().findFirst().orElse(message).strip();
         if (line.regionMatches(true, 0, "fatal: ", 0, 7) || line.regionMatches(true, 0, "error: ", 0, 7)) {

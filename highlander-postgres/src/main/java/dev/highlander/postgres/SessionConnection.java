@@ -71,7 +71,7 @@ final class SessionConnection {
         this.requests = new LockRequests(this, settings, timeline, ledger);
         this.notes = access == null
                 ? null
-                : new LedgerNotes(connection, access.table().schema(), settings.namespace());
+                : new LedgerNotes(connection, access.table(), settings.namespace(), settings.lockMillis());
     }
 
     LockRequests requests() {

@@ -24,6 +24,11 @@ record SessionSettings(
         return Channels.leaseLock(namespace, lease, keepsLedger);
     }
 
+    /** How long a statement may wait for somebody else's lock on a table. The session survives that wait. */
+    long lockMillis() {
+        return lease.replyLimit() / 2_000_000;
+    }
+
     String channel() {
         return Channels.channel(namespace);
     }

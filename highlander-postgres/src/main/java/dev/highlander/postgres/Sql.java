@@ -135,6 +135,13 @@ final class Sql {
     /** The message is outside of the transaction, so it waits for no standby. */
     static final String EMIT = "select pg_logical_emit_message(false, 'highlander', 'connected')" + AT_ONCE;
 
+    /**
+     * No idle timeout runs while the server has received only a part of a request. From Postgres 17 on, the timeout for
+     * transactions ends such a session.
+     */
+    static final String LIMIT_SILENCE = "select set_config(name, ?, false) from pg_settings"
+            + " where name in ('idle_session_timeout', 'transaction_timeout')";
+
     static final String READ_SETTING = "select setting from pg_settings where name = ?";
 
     static final String TAKE_SHARED_LOCK = "select pg_try_advisory_lock_shared(?, ?)";

@@ -3,11 +3,9 @@ package dev.highlander.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.Term;
 import dev.highlander.embedded.PostgresServer;
-import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -40,16 +38,9 @@ class TickTableRaceTest {
     }
 
     private Optional<Instant> begunUntil() {
-        Term term = (Term) Proxy.newProxyInstance(
-                Term.class.getClassLoader(),
-                new Class<?>[] {Term.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
-                    case "key" -> Key.of("jobs");
-                    case "token" -> 1L;
-                    default -> "node";
-                });
         try {
-            return new TickTable(() -> server.connect(database), Namespace.DEFAULT, null).begunUntil("job", term);
+            return new TickTable(() -> server.connect(database), Namespace.DEFAULT, null, Lease.DEFAULT)
+                    .begunUntil("job", TicksTest.term(1));
         } catch (Exception e) {
             throw new CompletionException(e);
         }
@@ -59,7 +50,7 @@ class TickTableRaceTest {
         try (Connection connection = server.connect(database);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("select exists (select from pg_stat_activity"
-                        + " where wait_event_type = 'Lock' and query like 'create table highlander_ticks%')")) {
+                        + " where wait_event_type = 'Lock' and query like '%create table highlander_ticks%')")) {
             return row.next() && row.getBoolean(1);
         }
     }

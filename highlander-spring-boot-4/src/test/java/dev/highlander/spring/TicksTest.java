@@ -120,7 +120,7 @@ class TicksTest {
     void the_table_lets_each_tick_begin_once_and_none_under_an_earlier_term() throws Exception {
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();
-        Ticks one = new TickTable(() -> server.connect(database), Namespace.DEFAULT, null);
+        Ticks one = new TickTable(() -> server.connect(database), Namespace.DEFAULT, null, Lease.DEFAULT);
         Ticks other = new TickTable(
                 () -> {
                     Connection connection = server.connect(database);
@@ -128,7 +128,8 @@ class TicksTest {
                     return connection;
                 },
                 Namespace.DEFAULT,
-                "public");
+                "public",
+                Lease.DEFAULT);
         Instant tick = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(60);
 
         assertThat(one.begunUntil("a", term(1)).orElseThrow()).isBefore(tick);
@@ -139,7 +140,7 @@ class TicksTest {
         assertThat(one.begin("a", term(1), tick.plusSeconds(1))).isFalse();
         assertThat(other.begin("a", term(2), tick.plusSeconds(1))).isTrue();
         assertThatThrownBy(() -> one.begunUntil("a", term(1))).hasMessageContaining("Term 1 of jobs is over");
-        assertThat(new TickTable(() -> server.connect(database), new Namespace("other"), null)
+        assertThat(new TickTable(() -> server.connect(database), new Namespace("other"), null, Lease.DEFAULT)
                         .begunUntil("a", term(1))
                         .orElseThrow())
                 .isBefore(tick);
@@ -149,7 +150,7 @@ class TicksTest {
     void a_clock_that_is_far_ahead_does_not_keep_others_from_running() throws Exception {
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();
-        Ticks ticks = new TickTable(() -> server.connect(database), Namespace.DEFAULT, null);
+        Ticks ticks = new TickTable(() -> server.connect(database), Namespace.DEFAULT, null, Lease.DEFAULT);
         ticks.begunUntil("a", term(1));
 
         assertThat(ticks.begin("a", term(1), Instant.now().plus(Duration.ofDays(366))))
@@ -166,7 +167,7 @@ class TicksTest {
     }
 
     /** Of that token; nothing else is asked of it. */
-    private static Term term(long token) {
+    static Term term(long token) {
         return (Term) Proxy.newProxyInstance(
                 Term.class.getClassLoader(),
                 new Class<?>[] {Term.class},

@@ -65,7 +65,7 @@ final class PostgresService {
     /** Ticks beside the ledger, if {@code locks} keep one. */
     Ticks ticks(Locks locks, Callable<Connection> connections) {
         return settings.ledger() && locks instanceof PostgresLocks postgres
-                ? new TickTable(connections, postgres.namespace(), settings.ledgerSchema())
+                ? new TickTable(connections, postgres.namespace(), settings.ledgerSchema(), lease)
                 : Ticks.NONE;
     }
 
