@@ -13,5 +13,10 @@ module dev.highlander.core {
             dev.highlander.spring,
             dev.highlander.testkit;
     exports dev.highlander.supervisor;
+    exports dev.highlander.thread to
+            dev.highlander.cluster,
+            dev.highlander.jdbc,
+            dev.highlander.postgres,
+            dev.highlander.spring;
     exports dev.highlander.time;
 }

@@ -2,6 +2,7 @@ package dev.highlander;
 
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.thread.Daemons;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -19,6 +20,9 @@ final class Control {
     private final Locks locks;
     private final Time time;
     private final System.Logger log;
+    /** For the shared threads, which must not keep that of whichever application opened the first singleton. */
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
     private final LocationRunner locations;
     private final Requests requests;
     private final Set<SingletonRunner> open = new HashSet<>();
@@ -58,7 +62,11 @@ final class Control {
     }
 
     /** Others see the runner when it is complete. */
-    synchronized SingletonRunner enter(Function<Threads, SingletonRunner> make) {
+    SingletonRunner enter(Function<Threads, SingletonRunner> make) {
+        return Daemons.callWith(loader, () -> add(make));
+    }
+
+    private synchronized SingletonRunner add(Function<Threads, SingletonRunner> make) {
         Threads shared = threads;
         if (shared == null) {
             String node = locks.node().name();

@@ -1,5 +1,7 @@
 package dev.highlander;
 
+import dev.highlander.thread.Daemons;
+
 /** Ends this process the hard way. */
 interface JvmHalt {
     /** Writes down, for those who ask later, what every thread is doing; returns at once. */
@@ -13,15 +15,15 @@ interface JvmHalt {
         return new JvmHalt() {
             @Override
             public void prepare(String why) {
-                Thread dump = new Thread(() -> printThreads(why), "highlander-thread-dump");
-                dump.setDaemon(true);
-                dump.start();
+                Daemons.shared("highlander-thread-dump", () -> printThreads(why))
+                        .start();
             }
 
             @Override
             public void now() {
                 try {
-                    new Thread(() -> Runtime.getRuntime().halt(WhenStuck.EXIT_STATUS), "highlander-halt").start();
+                    Daemons.shared("highlander-halt", () -> Runtime.getRuntime().halt(WhenStuck.EXIT_STATUS))
+                            .start();
                 } catch (OutOfMemoryError e) { // there is no thread to be had: then this one
                     Runtime.getRuntime().halt(WhenStuck.EXIT_STATUS);
                 }

@@ -4,6 +4,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.kit.Closing;
 import dev.highlander.supervisor.Supervisor;
+import dev.highlander.thread.Daemons;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,12 +23,7 @@ final class OpenSingletons {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     private static final Map<OpenSingleton, Closer> OPEN = new LinkedHashMap<>();
     /** Given to the JVM only while there is something to close: else an undeployed application would never be garbage. */
-    private static final Thread HOOK = new Thread(OpenSingletons::closeAll, "highlander-shutdown");
-
-    static {
-        // Not that of whichever application came first.
-        HOOK.setContextClassLoader(OpenSingletons.class.getClassLoader());
-    }
+    private static final Thread HOOK = Daemons.shared("highlander-shutdown", OpenSingletons::closeAll);
 
     private static int toClose;
 

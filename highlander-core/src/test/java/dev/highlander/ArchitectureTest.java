@@ -27,6 +27,7 @@ class ArchitectureTest {
     private static final String LOCK = "dev.highlander.lock";
     private static final String LOCK_KIT = "dev.highlander.lock.kit";
     private static final String SUPERVISOR = "dev.highlander.supervisor";
+    private static final String THREAD = "dev.highlander.thread";
     private static final String TIME = "dev.highlander.time";
 
     private static final String MACHINES =
@@ -59,10 +60,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void time_knows_nothing_of_ours() {
+    void time_and_thread_know_nothing_else_of_ours() {
         noClasses()
                 .that()
-                .resideInAPackage(TIME)
+                .resideInAnyPackage(TIME, THREAD)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(TOP, LOCK, LOCK_KIT, SUPERVISOR)
@@ -71,7 +72,9 @@ class ArchitectureTest {
 
     @Test
     void core_has_these_packages_and_no_other() {
-        assertThat(CORE).extracting(JavaClass::getPackageName).containsOnly(TOP, LOCK, LOCK_KIT, SUPERVISOR, TIME);
+        assertThat(CORE)
+                .extracting(JavaClass::getPackageName)
+                .containsOnly(TOP, LOCK, LOCK_KIT, SUPERVISOR, THREAD, TIME);
     }
 
     @Test
@@ -112,6 +115,16 @@ class ArchitectureTest {
                 .callMethod(Instant.class, "now")
                 .orShould()
                 .callMethodWhere(target(owner(assignableTo(Clock.class))))
+                .check(CORE);
+    }
+
+    @Test
+    void one_class_makes_all_threads() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(THREAD)
+                .should()
+                .callConstructorWhere(target(owner(assignableTo(Thread.class))))
                 .check(CORE);
     }
 

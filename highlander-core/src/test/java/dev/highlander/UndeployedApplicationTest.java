@@ -8,7 +8,9 @@ import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -76,9 +78,46 @@ class UndeployedApplicationTest {
         }
     }
 
+    /** Deploys {@link Server} with a copy of Highlander among its own classes. */
+    static final class Container {
+        private Container() {}
+
+        public static void main(String[] args) throws Exception {
+            var unused = java.util.logging.Logger.getLogger("").getHandlers(); // its shutdown hook is the container's
+            WeakReference<ClassLoader> undeployed = deploy(Path.of(args[0]));
+            long end = System.nanoTime() + SECONDS.toNanos(30);
+            while (undeployed.get() != null && System.nanoTime() < end) {
+                System.gc();
+            }
+            System.out.println(undeployed.get() == null ? "collected" : "kept");
+        }
+
+        private static WeakReference<ClassLoader> deploy(Path directory) throws Exception {
+            URL[] classes = {origin(Server.class), origin(Highlander.class)};
+            ClassLoader application = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader());
+            Method deploy = application.loadClass(Server.class.getName()).getDeclaredMethod("deploy", Path.class);
+            deploy.setAccessible(true);
+            deploy.invoke(null, directory);
+            return new WeakReference<>(application);
+        }
+
+        private static URL origin(Class<?> type) {
+            return type.getProtectionDomain().getCodeSource().getLocation();
+        }
+    }
+
     @Test
     void nothing_of_the_jvm_holds_on_to_what_is_closed() throws Exception {
-        List<String> command = new ArrayList<>(ShutdownOfTheJvmTest.java(Server.class));
+        assertThat(run(Server.class)).isEqualTo("[][]");
+    }
+
+    @Test
+    void an_application_that_brings_its_own_highlander_is_collected() throws Exception {
+        assertThat(run(Container.class)).isEqualTo("collected");
+    }
+
+    private String run(Class<?> main) throws Exception {
+        List<String> command = new ArrayList<>(ShutdownOfTheJvmTest.java(main));
         command.addAll(1, List.of("--add-opens", "java.base/java.lang=ALL-UNNAMED"));
         command.add(directory.toString());
         Process jvm = new ProcessBuilder(command)
@@ -87,6 +126,6 @@ class UndeployedApplicationTest {
         String said = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(jvm.waitFor(120, SECONDS)).isTrue();
-        assertThat(said.strip()).isEqualTo("[][]");
+        return said.strip();
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.cluster;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.kit.MessageBoard;
+import dev.highlander.thread.Daemons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +58,7 @@ public final class ClusterMessages {
                     "No member of the cluster " + format.cluster() + " answers a request. Give the peers that"
                             + " its nodes have, its name, and its secret if it has one. Nodes of earlier versions take no requests.");
         }
-        Thread carrier = new Thread(this::carry, "highlander-messages");
-        carrier.setDaemon(true);
+        Thread carrier = Daemons.thread("highlander-messages", this::carry);
         carrier.start();
         try {
             try {

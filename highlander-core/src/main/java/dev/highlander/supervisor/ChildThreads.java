@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.thread.Daemons;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.time.Instant;
@@ -37,11 +38,7 @@ final class ChildThreads implements Time {
 
     /** Platform daemon threads: a child is stopped by its supervisor, and is no reason to keep a process alive. */
     static ThreadFactory named(String name) {
-        return work -> {
-            Thread thread = new Thread(work, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return work -> Daemons.thread(name, work);
     }
 
     /** The factory of the child that is started by {@code time}, or else {@link #named} and with its class loader. */
@@ -52,11 +49,7 @@ final class ChildThreads implements Time {
         if (threads.factory != null) {
             return threads.factory;
         }
-        return work -> {
-            Thread thread = named(name).newThread(work);
-            thread.setContextClassLoader(threads.loader);
-            return thread;
-        };
+        return work -> Daemons.thread(name, threads.loader, work);
     }
 
     /**
@@ -86,22 +79,11 @@ final class ChildThreads implements Time {
     @Override
     public Fork fork(String name, Runnable work) {
         if (factory == null) {
-            return time.fork(name, () -> withLoader(work));
+            return time.fork(name, () -> Daemons.runWith(loader, work));
         }
         Thread thread = make(factory, work);
         thread.start();
         return thread::interrupt;
-    }
-
-    private void withLoader(Runnable work) {
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(loader);
-        try {
-            work.run();
-        } finally {
-            thread.setContextClassLoader(before);
-        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.thread.Daemons;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,12 +13,7 @@ final class OpenSupervisors {
     private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
     private static final Set<SupervisorRunner> OPEN = new LinkedHashSet<>();
     /** Registered only while a supervisor is open. Otherwise an undeployed application would never be garbage. */
-    private static final Thread HOOK = new Thread(OpenSupervisors::closeAll, "highlander-supervisors-shutdown");
-
-    static {
-        // Otherwise it would keep the class loader of the first application.
-        HOOK.setContextClassLoader(OpenSupervisors.class.getClassLoader());
-    }
+    private static final Thread HOOK = Daemons.shared("highlander-supervisors-shutdown", OpenSupervisors::closeAll);
 
     private OpenSupervisors() {}
 

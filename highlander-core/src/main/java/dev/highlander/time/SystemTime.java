@@ -1,8 +1,7 @@
 package dev.highlander.time;
 
+import dev.highlander.thread.Daemons;
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** The machine's own clocks. */
 final class SystemTime implements Time {
@@ -14,22 +13,7 @@ final class SystemTime implements Time {
 
     private SystemTime() {
         leap();
-        startDelays();
-    }
-
-    /**
-     * The thread of the JDK that delays futures lives as long as the JVM, and keeps the context class loader of whoever needed
-     * it first: not that of an application which may be undeployed.
-     */
-    private static void startDelays() {
-        Thread current = Thread.currentThread();
-        ClassLoader before = current.getContextClassLoader();
-        current.setContextClassLoader(null);
-        try {
-            var unused = new CompletableFuture<String>().completeOnTimeout("", 0, TimeUnit.NANOSECONDS);
-        } finally {
-            current.setContextClassLoader(before);
-        }
+        JdkDelays.start();
     }
 
     @Override
@@ -59,8 +43,7 @@ final class SystemTime implements Time {
 
     @Override
     public Fork fork(String name, Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
+        Thread thread = Daemons.thread(name, work);
         thread.start();
         return thread::interrupt;
     }

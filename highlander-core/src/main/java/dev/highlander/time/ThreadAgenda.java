@@ -1,5 +1,6 @@
 package dev.highlander.time;
 
+import dev.highlander.thread.Daemons;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,8 +29,7 @@ final class ThreadAgenda implements Agenda, Runnable {
 
     ThreadAgenda(Time time, String name) {
         this.time = time;
-        this.thread = new Thread(this, name);
-        thread.setDaemon(true);
+        this.thread = Daemons.thread(name, this);
         thread.start();
     }
 

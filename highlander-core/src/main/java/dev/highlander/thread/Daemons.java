@@ -1,0 +1,63 @@
+package dev.highlander.thread;
+
+import java.security.PrivilegedAction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes daemon threads that keep nothing of the thread that happened to need them first.
+ *
+ * <p>A plain new thread copies its maker's inheritable thread-locals, such as the tenant of a request. Before Java 24 it also keeps
+ * the class loader of every class on its maker's stack, so an undeployed application is never collected.
+ */
+public final class Daemons {
+    private static final boolean THREADS_KEEP_THE_STACK = Runtime.version().feature() < 24;
+
+    private Daemons() {}
+
+    /** A thread, not yet started, that ends with the object that makes it. It has the caller's context class loader. */
+    public static Thread thread(String name, Runnable work) {
+        return thread(name, Thread.currentThread().getContextClassLoader(), work);
+    }
+
+    /** A thread, not yet started, that several applications in one JVM may share. It has Highlander's class loader. */
+    public static Thread shared(String name, Runnable work) {
+        return thread(name, Daemons.class.getClassLoader(), work);
+    }
+
+    /** A thread, not yet started, with that context class loader. */
+    @SuppressWarnings("removal")
+    public static Thread thread(String name, @Nullable ClassLoader loader, Runnable work) {
+        Thread thread = THREADS_KEEP_THE_STACK
+                ? java.security.AccessController.doPrivileged((PrivilegedAction<Thread>) () -> bare(name, work))
+                : bare(name, work);
+        thread.setDaemon(true);
+        thread.setPriority(Thread.NORM_PRIORITY);
+        thread.setContextClassLoader(loader);
+        return thread;
+    }
+
+    private static Thread bare(String name, Runnable work) {
+        return new Thread(null, work, name, 0, false);
+    }
+
+    /** Runs {@code work} as {@link #callWith} calls it. */
+    public static void runWith(@Nullable ClassLoader loader, Runnable work) {
+        var unused = callWith(loader, () -> {
+            work.run();
+            return work;
+        });
+    }
+
+    /** Calls {@code work} on this thread with that context class loader. Threads that it makes take the loader over. */
+    public static <T extends @Nullable Object> T callWith(@Nullable ClassLoader loader, Supplier<T> work) {
+        Thread current = Thread.currentThread();
+        ClassLoader before = current.getContextClassLoader();
+        current.setContextClassLoader(loader);
+        try {
+            return work.get();
+        } finally {
+            current.setContextClassLoader(before);
+        }
+    }
+}
