@@ -20,8 +20,12 @@ sealed interface Action {
 
     record Lose(long hold, Loss why) implements Action {}
 
-    /** Nothing is taken before {@code until}, because an earlier server may have forgotten who runs. */
-    record Wait(long until, Server server) implements Action {}
+    /**
+     * Nothing is taken before {@code until}, because the tables may have forgotten who runs.
+     *
+     * @param rowsAreLost whether this node has seen that, although the server is the same
+     */
+    record Wait(long until, Server server, boolean rowsAreLost) implements Action {}
 
     /** The first heartbeat of a run reached another server than the one that was looked at. */
     record Stray() implements Action {}

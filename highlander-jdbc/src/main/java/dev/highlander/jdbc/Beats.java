@@ -2,7 +2,7 @@ package dev.highlander.jdbc;
 
 import dev.highlander.jdbc.Reply.NodeRow;
 import dev.highlander.lock.kit.Moment;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Watches the beats of other runs by this node's own monotonic clock (rule 6). */
 final class Beats {
     private final TableRules rules;
-    private final Map<String, Seen> seen = new HashMap<>();
+    private final Map<String, Seen> seen = new LinkedHashMap<>();
 
     private record Seen(NodeRow row, long since) {}
 
@@ -48,13 +48,31 @@ final class Beats {
                 .orElse(null);
     }
 
+    /** Whether a run has a row, and its beat has not stood still for too long. */
+    boolean isAlive(String run, long now) {
+        Seen each = seen.get(run);
+        return each != null && now < deadAt(each);
+    }
+
+    /** Lets {@link #dead} find other runs first, since the row of this one could not be deleted. */
+    void putLast(String run) {
+        Seen each = seen.remove(run);
+        if (each != null) {
+            seen.put(run, each);
+        }
+    }
+
     void forget(String run) {
         seen.remove(run);
     }
 
     /** When {@link #dead} will find the next run if its beat stands still. */
-    long nextDeadAt() {
-        return seen.values().stream().mapToLong(this::deadAt).min().orElse(Long.MAX_VALUE);
+    long nextDeadAt(long now) {
+        return seen.values().stream()
+                .mapToLong(this::deadAt)
+                .filter(at -> at > now)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private long deadAt(Seen each) {

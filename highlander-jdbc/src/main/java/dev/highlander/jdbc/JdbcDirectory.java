@@ -1,30 +1,28 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.jdbc.TableSql.Sql;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Tells who holds which key in the tables of a database, without being a node there. */
 public final class JdbcDirectory {
     private static final long LOOK_MILLIS = 100;
 
     private final UrlConnector connector;
+    private final @Nullable String schema;
     /** The last heartbeat of each run, kept from one reading to the next. */
     private final Map<String, Beat> beats = new HashMap<>();
 
@@ -36,7 +34,7 @@ public final class JdbcDirectory {
     public record Held(Key key, Holder holder, boolean silent) {}
 
     /** A row of the join. */
-    private record Row(Key key, Holder holder, String run, Lease lease) {}
+    private record Row(String id, Key key, Holder holder, String run, Lease lease) {}
 
     /**
      * The last heartbeat of a run.
@@ -48,7 +46,14 @@ public final class JdbcDirectory {
 
     /** For the database at a JDBC URL, which may contain user and password. */
     public JdbcDirectory(String url) {
-        connector = new UrlConnector(url, new Properties());
+        this.connector = new UrlConnector(url, new Properties());
+        this.schema = null;
+    }
+
+    /** For tables in a {@linkplain JdbcLocks.Builder#schema named schema}. */
+    public JdbcDirectory(String url, String schema) {
+        this.connector = new UrlConnector(url, new Properties());
+        this.schema = JdbcLocks.checkSchema(schema);
     }
 
     /**
@@ -79,35 +84,32 @@ public final class JdbcDirectory {
      */
     public Map<String, String> notes(Namespace namespace) {
         try (Connection connection = connector.open()) {
-            connection.setAutoCommit(true);
-            Map<String, String> notes = new HashMap<>();
-            try (PreparedStatement statement = connection.prepareStatement(TableSql.RECALL)) {
-                statement.setString(1, KeyId.of(JdbcLocks.TEXTS, namespace));
-                try (ResultSet row = statement.executeQuery()) {
-                    while (row.next()) {
-                        notes.put(row.getString(1), row.getString(2));
-                    }
-                }
-            } catch (SQLException e) {
-                if (!Problems.of(e, connector.where()).code().equals("STATEMENT_REFUSED")) {
-                    throw e;
-                }
-            }
-            return notes;
+            return Tables.notes(on(connection), KeyId.of(JdbcLocks.TEXTS, namespace));
         } catch (SQLException e) {
+            if (Errors.isRefused(e)) {
+                return Map.of();
+            }
             throw new UnavailableException(Problems.unreadable(e, connector.where()), e);
+        }
+    }
+
+    private Statements on(Connection connection) throws SQLException {
+        try {
+            return Statements.on(connection, Lease.DEFAULT, schema);
+        } catch (RefusedException e) {
+            throw new UnavailableException(e.problem(), e);
         }
     }
 
     private synchronized List<Held> read(Namespace namespace, ToLongFunction<Lease> patience)
             throws InterruptedException {
         try (Connection connection = connector.open()) {
-            connection.setAutoCommit(true);
-            List<Row> rows = rows(connection, namespace);
+            Statements statements = on(connection);
+            List<Row> rows = rows(statements, namespace);
             while (true) {
-                readBeats(connection);
+                readBeats(statements);
                 if (!rows.stream().allMatch(row -> beats.containsKey(row.run))) {
-                    rows = rows(connection, namespace); // another node may have the key now
+                    rows = rows(statements, namespace); // another node may have the key now
                     continue;
                 }
                 long now = System.nanoTime();
@@ -145,40 +147,31 @@ public final class JdbcDirectory {
         return new TableRules(lease).deadAfter(lease.nanos());
     }
 
-    private static List<Row> rows(Connection connection, Namespace namespace) throws SQLException {
-        List<Row> rows = new ArrayList<>();
-        try (PreparedStatement statement = connection.prepareStatement(TableSql.DIRECTORY);
-                ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-                Key key = Key.parse(AsciiText.read(row.getString(2)));
-                if (KeyId.of(key, namespace).equals(row.getString(1))) {
-                    rows.add(new Row(
-                            key,
-                            Tables.holder(row.getString(4), row.getLong(3)),
-                            row.getString(5),
-                            Lease.of(Duration.ofMillis(row.getLong(6)))));
-                }
-            }
-        }
-        return rows;
+    private static List<Row> rows(Statements statements, Namespace namespace) throws SQLException {
+        return statements
+                .query(
+                        Sql.of(TableSql.DIRECTORY),
+                        row -> new Row(
+                                row.getString(1),
+                                Key.parse(AsciiText.read(row.getString(2))),
+                                Tables.holder(row.getString(4), row.getLong(3)),
+                                row.getString(5),
+                                Lease.of(Duration.ofMillis(row.getLong(6)))))
+                .stream()
+                .filter(row -> KeyId.of(row.key, namespace).equals(row.id))
+                .toList();
     }
 
-    private void readBeats(Connection connection) throws SQLException {
-        Set<String> present = new HashSet<>();
-        try (PreparedStatement statement = connection.prepareStatement(TableSql.POLL);
-                ResultSet row = statement.executeQuery()) {
-            long now = System.nanoTime();
-            while (row.next()) {
-                String run = row.getString(1);
-                long count = row.getLong(2);
-                present.add(run);
-                Beat last = beats.get(run);
-                if (last == null || last.count != count) {
-                    beats.put(run, new Beat(count, now, last != null));
-                }
+    private void readBeats(Statements statements) throws SQLException {
+        Map<String, Long> counts = statements.queryMap(Sql.of(TableSql.POLL), row -> row.getLong(2));
+        long now = System.nanoTime();
+        counts.forEach((run, count) -> {
+            Beat last = beats.get(run);
+            if (last == null || last.count != count) {
+                beats.put(run, new Beat(count, now, last != null));
             }
-        }
-        beats.keySet().retainAll(present);
+        });
+        beats.keySet().retainAll(counts.keySet());
     }
 
     /** The URL of the database, without user and password. */

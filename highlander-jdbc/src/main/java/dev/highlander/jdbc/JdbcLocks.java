@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lock service in ordinary tables of a SQL database: zero or one copies, never two. It works through JDBC with
- * MySQL, MariaDB, SQL Server, Oracle, H2 and Postgres, also through a pooler that works by transaction.
+ * MySQL, MariaDB, H2 and Postgres, also through a pooler that works by transaction. It has statements for SQL Server
+ * and Oracle too, which are untested.
  *
  * <pre>{@code
  * try (JdbcLocks locks = JdbcLocks.connect(dataSource);
@@ -59,8 +60,7 @@ public final class JdbcLocks implements Locks {
                 rules,
                 time,
                 connector,
-                new Tables.Identity(
-                        this, node.name(), builder.lease, builder.notReplicated, KeyId.of(TEXTS, namespace)));
+                new Identity(this, node.name(), builder.lease, namespace, builder.notReplicated, builder.schema));
     }
 
     /**
@@ -79,6 +79,14 @@ public final class JdbcLocks implements Locks {
     /** The guarantee where the tables allow no lease longer than this one. It is the same on every database. */
     public static Guarantee guarantee(Lease lease) {
         return JdbcBounds.guarantee(new TableRules(lease), lease.nanos());
+    }
+
+    static String checkSchema(String name) {
+        if (name.isBlank() || !name.equals(name.strip())) {
+            throw new IllegalArgumentException("The schema \"" + name
+                    + "\" is blank, or has blanks at its ends. Give its name alone, or leave the setting out.");
+        }
+        return name;
     }
 
     /** With settings of your own. */
@@ -120,16 +128,13 @@ public final class JdbcLocks implements Locks {
         return session.checks.listen(listener);
     }
 
-    /**
-     * {@inheritDoc} They are rows of a table that nodes read once a second while it is not empty. They are lost in a database
-     * whose tables are older and in which nodes may not create the missing one; {@link JdbcSchema} has it.
-     */
+    /** {@inheritDoc} They are rows of a table that nodes read once a second while it is not empty. */
     @Override
     public Optional<Messages> messages() {
         return Optional.of(session.messages);
     }
 
-    /** {@inheritDoc} They are rows of another table, of which the same is true. */
+    /** {@inheritDoc} They are rows of another table. */
     @Override
     public Optional<Notes> notes() {
         return Optional.of(session.notes);
@@ -175,6 +180,7 @@ public final class JdbcLocks implements Locks {
         private Lease lease = Lease.DEFAULT;
         private Time time = Time.system();
         private boolean notReplicated;
+        private @Nullable String schema;
 
         private Builder() {}
 
@@ -203,6 +209,17 @@ public final class JdbcLocks implements Locks {
         /** The password for {@link #user}. */
         public Builder password(String secret) {
             properties.setProperty("password", secret);
+            return this;
+        }
+
+        /**
+         * Names the schema of the tables, so that nodes with different users find the same ones. By default the connection
+         * decides, and a node refuses to create tables if another schema has them.
+         *
+         * @throws IllegalArgumentException if the name is blank
+         */
+        public Builder schema(String name) {
+            schema = checkSchema(name);
             return this;
         }
 

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -38,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class JdbcSession {
     private static final System.Logger LOG = System.getLogger("dev.highlander.jdbc");
-    /** These problems pass by themselves. After any other one, the node counts as refused. */
-    private static final Set<String> TEMPORARY = Set.of("UNREACHABLE", "NO_REPLY", "FIRST_WAIT");
 
     // For those who use the locks.
     final Conditions conditions = new Conditions(Condition.connecting());
@@ -50,7 +47,8 @@ final class JdbcSession {
     private final TableRules rules;
     private final Time time;
     private final Connector connector;
-    private final Tables.Identity identity;
+    private final Identity identity;
+    private final LogIns logIns;
     private final TableProtocol protocol;
     private final Agenda work;
     private final Agenda telling;
@@ -69,19 +67,24 @@ final class JdbcSession {
     private volatile long longestLease;
 
     private @Nullable Problem firstWait;
-    /** The latest problem since the last confirmed heartbeat. */
+    /** The latest problem, until a heartbeat is confirmed while no other request fails. */
     private @Nullable Problem problem;
+    /** A problem that needs a person although keys are taken. */
+    private @Nullable Problem warning;
+
+    private boolean hasReplied;
 
     private Agenda.@Nullable Timer timer;
     private long lastQuestion;
     private boolean ended;
 
-    JdbcSession(TableRules rules, Time time, Connector connector, Tables.Identity identity) {
+    JdbcSession(TableRules rules, Time time, Connector connector, Identity identity) {
         this.rules = rules;
         this.longestLease = rules.lease().nanos();
         this.time = time;
         this.connector = connector;
         this.identity = identity;
+        this.logIns = new LogIns(time, connector, identity.name());
         this.protocol = new TableProtocol(rules, () -> UUID.randomUUID().toString());
         this.work = time.agenda("highlander-jdbc " + identity.name());
         this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
@@ -167,19 +170,11 @@ final class JdbcSession {
     private void carryOut(Action action) {
         if (action instanceof Action.Send send) {
             if (link == null || link.isOver()) {
-                link = new TableLink(time, connector, identity);
+                link = new TableLink(time, logIns, connector, identity);
             }
             link.send(
                     send.request(),
-                    (reply, wrong) -> work.execute(() -> {
-                        if (wrong != null) {
-                            trouble(wrong);
-                        }
-                        if (reply instanceof Reply.Looked looked) {
-                            longestLease = looked.server().longestLease();
-                        }
-                        handle(new Event.Replied(send.number(), reply));
-                    }));
+                    result -> work.execute(() -> handle(new Event.Replied(send.number(), read(result)))));
         } else if (action instanceof Action.Disconnect silence) {
             trouble(Problems.noReply(connector.where(), Duration.ofNanos(silence.limit())));
             disconnect();
@@ -194,7 +189,8 @@ final class JdbcSession {
         } else if (action instanceof Action.Lose lose) {
             claimants.lost(lose.hold(), lose.why());
         } else if (action instanceof Action.Wait wait) {
-            firstWait = Problems.firstWait(Duration.ofNanos(wait.until() - time.nanos()), wait.server());
+            firstWait = Problems.firstWait(
+                    Duration.ofNanos(wait.until() - time.nanos()), wait.server(), wait.rowsAreLost());
             LOG.log(Level.INFO, "{0}", firstWait);
         } else if (action instanceof Action.Answer answer) {
             Consumer<Reply> question = questions.remove(answer.question());
@@ -208,8 +204,29 @@ final class JdbcSession {
         }
     }
 
+    /** Notes the problems in a result, and returns the reply for the protocol. */
+    private Reply read(TableLink.Result result) {
+        if (result instanceof TableLink.Failed failed) {
+            trouble(failed.problem());
+            return Problems.isOutage(failed.problem()) ? new Reply.None() : new Reply.Refused();
+        }
+        TableLink.Done done = (TableLink.Done) result;
+        if (!hasReplied && !done.dialect().isTested()) {
+            LOG.log(Level.WARNING, "{0}", Problems.untested(done.dialect()));
+        }
+        hasReplied = true;
+        if (done.warning() != null && !done.warning().equals(warning)) {
+            LOG.log(Level.WARNING, "{0}", done.warning());
+        }
+        warning = done.warning();
+        if (done.reply() instanceof Reply.Looked looked) {
+            longestLease = looked.server().longestLease();
+        }
+        return done.reply();
+    }
+
     private void trust(Action.Trust trusted) {
-        problem = null;
+        problem = protocol.hasSetbacks() ? problem : null;
         long now = time.nanos();
         OptionalLong left = OptionalLong.empty();
         if (trust != null && run.equals(trusted.run())) {
@@ -233,13 +250,13 @@ final class JdbcSession {
     private Condition present() {
         if (protocol.isReady()) {
             firstWait = null;
-            return Condition.ready();
+            return new Condition(Condition.Phase.READY, Optional.ofNullable(warning));
         }
         Problem present = problem == null ? firstWait : problem;
         if (present == null) {
             return Condition.connecting();
         }
-        return TEMPORARY.contains(present.code()) ? Condition.connecting(present) : Condition.refused(present);
+        return Problems.isTemporary(present) ? Condition.connecting(present) : Condition.refused(present);
     }
 
     private void disconnect() {
@@ -252,6 +269,7 @@ final class JdbcSession {
     private void end() {
         ended = true;
         disconnect();
+        logIns.close();
         MemoryDatabases.forget(identity.owner());
         conditions.become(Condition.closed(), telling::execute);
         telling.execute(() -> {

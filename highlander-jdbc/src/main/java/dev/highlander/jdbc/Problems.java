@@ -5,38 +5,157 @@ import dev.highlander.time.DurationText;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** What can stand in the way of a node, and what to do about it. */
 final class Problems {
-    private static final int MYSQL_READ_ONLY = 1290;
+    /** These problems pass by themselves. After any other one, the node counts as refused. */
+    private static final Set<String> TEMPORARY = Set.of(
+            "UNREACHABLE", "NO_REPLY", "FIRST_WAIT", "LOCKED", "TOO_MANY_CONNECTIONS", "NO_DATABASE", "DATABASE_ERROR");
+    /** After these problems a node tries again soon, since the next attempt may reach a server that is back. */
+    private static final Set<String> OUTAGES = Set.of("UNREACHABLE", "NO_REPLY", "READ_ONLY", "DATABASE_ERROR");
+
+    private static final String GRANTS = "select, insert, update and delete on Highlander's five tables";
+    private static final String SCHEMA_SETTING =
+            "schema(...) in Java, highlander.jdbc.schema in Spring Boot, or --jdbc-schema";
 
     private Problems() {}
 
-    static Problem of(SQLException e, String where) {
-        String state = String.valueOf(e.getSQLState());
-        if (state.startsWith("28")) {
-            return new Problem(
-                    "AUTHENTICATION",
-                    "The database at " + where + " refuses the log-in: " + text(e) + ".",
-                    "Correct the user and the password of this node's JDBC settings.");
-        }
-        if (state.startsWith("42") || state.startsWith("S0")) {
-            return new Problem(
-                    "STATEMENT_REFUSED",
-                    "The database at " + where + " refuses a statement: " + text(e) + ".",
-                    "Grant this user select, insert, update and delete on the tables highlander_node, highlander_key and"
-                            + " highlander_server.");
-        }
-        if (state.equals("25006") || e.getErrorCode() == MYSQL_READ_ONLY) {
-            return new Problem(
-                    "READ_ONLY",
-                    "The database at " + where + " is read-only: " + text(e) + ".",
-                    "Connect to the primary server.");
-        }
+    static boolean isTemporary(Problem problem) {
+        return TEMPORARY.contains(problem.code());
+    }
+
+    static boolean isOutage(Problem problem) {
+        return OUTAGES.contains(problem.code());
+    }
+
+    static boolean isLocked(Problem problem) {
+        return problem.code().equals("LOCKED");
+    }
+
+    /** Drivers and pools also throw unchecked exceptions, often around a {@link SQLException}. */
+    static Problem of(Throwable thrown, String where) {
+        Throwable e =
+                thrown instanceof SQLException || !(thrown.getCause() instanceof SQLException cause) ? thrown : cause;
+        String database = "The database at " + where;
+        String said = ": " + text(e) + ".";
+        return switch (e instanceof SQLException sql ? Errors.meaningOf(sql) : Errors.Meaning.OTHER) {
+            case AUTHENTICATION ->
+                new Problem(
+                        "AUTHENTICATION",
+                        database + " refuses the log-in" + said,
+                        "Correct the user and the password of this node's JDBC settings.");
+            case TOO_MANY_CONNECTIONS ->
+                new Problem(
+                        "TOO_MANY_CONNECTIONS",
+                        database + " has reached a limit" + said,
+                        "Raise that limit, or make the pools smaller. This node tries again by itself.");
+            case NO_DATABASE ->
+                new Problem(
+                        "NO_DATABASE",
+                        "The server at " + where + " can't open that database" + said,
+                        "Create the database, or correct its name in the URL. This node tries again by itself.");
+            case READ_ONLY ->
+                new Problem("READ_ONLY", database + " is read-only" + said, "Connect to the primary server.");
+            case LOCKED ->
+                new Problem(
+                        "LOCKED",
+                        "Another transaction locks rows or tables of Highlander at " + where + said,
+                        "Commit or end that transaction. This node tries again by itself.");
+            case REFUSED ->
+                new Problem(
+                        "STATEMENT_REFUSED",
+                        database + " refuses a statement" + said,
+                        "Grant this user " + GRANTS + ".");
+            case UNREACHABLE ->
+                new Problem(
+                        "UNREACHABLE",
+                        database + " is unreachable" + said,
+                        "Start it, or correct the URL. This node tries again by itself.");
+            case UNDONE, DUPLICATE, OTHER ->
+                new Problem(
+                        "DATABASE_ERROR",
+                        database + " or its driver reports an error" + said,
+                        "Look for the cause in the log of the database. This node tries again by itself.");
+        };
+    }
+
+    static Problem replica(String where, boolean isReplica) {
         return new Problem(
-                "UNREACHABLE",
-                "The database at " + where + " is unreachable: " + text(e) + ".",
-                "Start it, or correct the URL. This node tries again by itself.");
+                "READ_ONLY",
+                "The database at " + where + (isReplica ? " is a replica of another server." : " is read-only."),
+                "Connect to the primary server.");
+    }
+
+    static Problem mayBeReplica(String where) {
+        return new Problem(
+                "MAY_BE_REPLICA",
+                "The database at " + where
+                        + " replicates another server. It is accepted, because it may be the active one of"
+                        + " a pair.",
+                "Make sure that all nodes connect to this one server, or two copies will run.");
+    }
+
+    static Problem noIdentity(Dialect dialect, String why) {
+        return new Problem(
+                "NO_IDENTITY",
+                "This " + dialect.product()
+                        + " server does not tell when it was started, so a failover would go unnoticed: " + why + ".",
+                switch (dialect) {
+                    case ORACLE -> "Grant this user select on sys.v_$database and sys.gv_$instance.";
+                    case H2, HSQLDB -> "Create the schema, and let this user create the table highlander_here in it.";
+                    default ->
+                        "Keep keys elsewhere. Azure SQL Database, TiDB, CockroachDB and other servers that only speak its"
+                                + " protocol are not supported.";
+                });
+    }
+
+    static Problem tablesElsewhere(Set<String> schemas) {
+        return new Problem(
+                "TABLES_ELSEWHERE",
+                "Highlander's tables are in the schema " + String.join(", ", schemas)
+                        + ", which this node does not use or"
+                        + " may not read. With a second set of tables, two copies could run.",
+                "Name that schema with " + SCHEMA_SETTING + ", and grant this user its use and " + GRANTS
+                        + ". For an application that is apart on purpose, name a schema of its own.");
+    }
+
+    static Problem severalSets(Set<String> schemas) {
+        return new Problem(
+                "TWO_AUTHORITIES",
+                "The schemas " + String.join(", ", schemas)
+                        + " each have Highlander's tables. Nodes that use different ones" + " can run a key twice.",
+                "Name the schema of this application on all its nodes, with " + SCHEMA_SETTING + ".");
+    }
+
+    static Problem heldInSchema(String key, String schema) {
+        return new Problem(
+                "HELD_ELSEWHERE",
+                "This node does not take the key " + key + ", because a node holds it in the tables of the schema "
+                        + schema + ".",
+                "Name the schema of this application on all its nodes, with " + SCHEMA_SETTING + ".");
+    }
+
+    static Problem heldByAdvisoryLock(String key) {
+        return new Problem(
+                "HELD_ELSEWHERE",
+                "This node does not take the key " + key
+                        + ", because a session holds its advisory lock, as PostgresLocks do.",
+                "Use either PostgresLocks or JdbcLocks on all nodes. A mix of both can run a key twice.");
+    }
+
+    static Problem hintsUnreadable(String table) {
+        return new Problem(
+                "TABLES_UNREADABLE",
+                "This node can't read the table " + table + ", so it misses addresses, moves, drains or pauses.",
+                "Create the table as \"highlander schema\" prints it, and grant this user " + GRANTS + ".");
+    }
+
+    static Problem untested(Dialect dialect) {
+        return new Problem(
+                "UNTESTED",
+                "Highlander is not tested on " + dialect.product() + ".",
+                "Run LocksContract on your server, as the guide to testing shows, and try a failover before you rely on it.");
     }
 
     static Problem readsElsewhere(String where) {
@@ -103,21 +222,31 @@ final class Problems {
                         + "\" while all nodes are stopped, or give this node a shorter lease.");
     }
 
-    static Problem firstWait(Duration wait, Server server) {
+    static Problem firstWait(Duration wait, Server server, boolean rowsAreLost) {
+        String what = "This node takes no key for " + DurationText.of(wait) + ", because ";
+        if (rowsAreLost) {
+            return new Problem(
+                    "FIRST_WAIT",
+                    what + "its rows were deleted or restored from a dump, and a copy from before may still run.",
+                    "Stop all nodes before you restore or change Highlander's tables.");
+        }
+        if (server.incarnationMayReturn()) {
+            return new Problem(
+                    "FIRST_WAIT",
+                    what + "the server may be replicated, and a failover may have lost what others hold.",
+                    "If the server has no replicas, say notReplicated() to the builder, or --not-replicated on the"
+                            + " command line.");
+        }
         return new Problem(
                 "FIRST_WAIT",
-                "This node takes no key for " + DurationText.of(wait) + ", because "
-                        + (server.incarnationMayReturn()
-                                ? "the server may be replicated, and a failover may have lost what others hold."
-                                : "the server was started or replaced, and a copy from before may still run."),
-                server.incarnationMayReturn()
-                        ? "If the server has no replicas, say notReplicated() to the builder, or --not-replicated on the"
-                                + " command line."
-                        : "There is nothing to do: this happens once after each start of the server.");
+                what + "the server was started or replaced, and a copy from before may still run.",
+                "There is nothing to do: this happens once after each start of the server.");
     }
 
-    private static String text(SQLException e) {
-        String message = e.getMessage() == null ? e.toString() : e.getMessage().strip();
+    static String text(Throwable e) {
+        String message = e instanceof SQLException && e.getMessage() != null
+                ? e.getMessage().strip()
+                : e.toString();
         String line = message.lines().findFirst().orElse("");
         return line.endsWith(".") ? line.substring(0, line.length() - 1) : line;
     }

@@ -34,6 +34,9 @@ sealed interface Reply {
     /** The database has undone the request, because of a deadlock for instance. It can be sent again. */
     record Undone() implements Reply {}
 
+    /** The database refuses the request, or a lock blocks it. A quick second attempt would fare the same. */
+    record Refused() implements Reply {}
+
     /** Nobody knows what came of it. The connection is closed, and the request may still be executed. */
     record None() implements Reply {}
 }

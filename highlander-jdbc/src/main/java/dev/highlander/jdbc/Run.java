@@ -11,6 +11,8 @@ final class Run {
     /** The start of the present lease; null before the first confirmed heartbeat. */
     @Nullable
     Moment trust;
+    /** The beat that its row has at least. */
+    long lowestBeat;
     /** When it may take keys; unknown before the first confirmed heartbeat. */
     long takesFrom = Long.MAX_VALUE;
     /** Whether others shall learn that a node has waited long enough. */

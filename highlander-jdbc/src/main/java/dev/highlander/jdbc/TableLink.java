@@ -5,75 +5,72 @@ import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One connection and the thread that talks on it. Any error ends both; then the next link is needed. */
+/** One connection and the thread that talks on it. Any error but a lock timeout ends both; then the next link is needed. */
 final class TableLink {
     private final Time time;
+    private final LogIns logIns;
     private final Connector connector;
-    private final Tables.Identity identity;
+    private final Identity identity;
+    private final CompletableFuture<Connection> connection;
     private final BlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
-    private volatile boolean over;
-    private @Nullable Connection connection; // guarded by this
+    private final AtomicBoolean over = new AtomicBoolean();
+    private @Nullable Tables tables; // used by the thread of this link alone
 
-    /** A request, and who takes the reply and what is wrong. */
-    private record Job(Request request, BiConsumer<Reply, @Nullable Problem> reply) {}
+    /** The result of a request. */
+    sealed interface Result {}
 
-    TableLink(Time time, Connector connector, Tables.Identity identity) {
+    /** The database has replied. {@code warning} needs a person all the same. */
+    record Done(Reply reply, Dialect dialect, @Nullable Problem warning) implements Result {}
+
+    record Failed(Problem problem) implements Result {}
+
+    private record Job(Request request, Consumer<Result> result) {}
+
+    TableLink(Time time, LogIns logIns, Connector connector, Identity identity) {
         this.time = time;
+        this.logIns = logIns;
         this.connector = connector;
         this.identity = identity;
+        this.connection = logIns.next();
         var unused = time.fork("highlander-jdbc-connection " + identity.name(), this::work);
     }
 
     boolean isOver() {
-        return over;
+        return over.get();
     }
 
-    /** {@code reply} is called on the thread of this link. */
-    void send(Request request, BiConsumer<Reply, @Nullable Problem> reply) {
-        jobs.add(new Job(request, reply));
+    /** {@code result} is called on the thread of this link. */
+    void send(Request request, Consumer<Result> result) {
+        jobs.add(new Job(request, result));
     }
 
     /** Closes the connection whatever it does at the moment, and returns at once. */
     void abort() {
-        over = true;
-        Connection open;
-        synchronized (this) {
-            open = connection;
-            connection = null;
-        }
-        jobs.add(new Job(new Request.Look(), (reply, problem) -> {})); // wakes the thread, which then ends
-        if (open != null) {
-            var unused = time.fork("highlander-jdbc-abort " + identity.name(), () -> close(open, true));
+        if (!over.getAndSet(true)) {
+            connection.cancel(false);
+            var unused = connection.thenAccept(logIns::abort);
+            jobs.add(new Job(new Request.Look(), result -> {})); // wakes the thread, which then ends
         }
     }
 
     private void work() {
-        Tables tables = null;
         try {
-            while (true) {
-                Job job = jobs.take();
-                if (over) {
-                    return;
+            for (Job job = jobs.take(); !isOver(); job = jobs.take()) {
+                Result result = execute(job.request);
+                if (isOver()) {
+                    return; // the request was given up, and its error says no more than that
                 }
-                Problem problem;
-                try {
-                    if (tables == null) {
-                        tables = new Tables(open(), identity);
-                    }
-                    job.reply.accept(tables.execute(job.request), null);
-                    continue;
-                } catch (SQLException e) {
-                    problem = Problems.of(e, connector.where());
-                } catch (RefusedException e) {
-                    problem = e.problem();
+                if (result instanceof Failed failed && (tables == null || !Problems.isLocked(failed.problem))) {
+                    abort();
                 }
-                over = true;
-                job.reply.accept(new Reply.None(), problem);
-                return;
+                job.result.accept(result);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -82,26 +79,19 @@ final class TableLink {
         }
     }
 
-    private Connection open() throws SQLException {
-        Connection opened = connector.open();
-        synchronized (this) {
-            if (!over) {
-                connection = opened;
-                return opened;
+    private Result execute(Request request) throws InterruptedException {
+        try {
+            if (tables == null) {
+                tables = new Tables(connection.get(), identity, time);
             }
-        }
-        close(opened, false); // it came too late
-        throw new SQLException("The connection was given up", "08000");
-    }
-
-    /** A pool has to notice that a connection is broken, and so it is aborted first. */
-    private static void close(Connection open, boolean broken) {
-        try (open) {
-            if (broken) {
-                open.abort(Runnable::run);
-            }
-        } catch (SQLException | RuntimeException e) {
-            // It is closed, or its database will notice.
+            Reply reply = tables.execute(request);
+            return new Done(reply, tables.dialect(), tables.warning().orElse(null));
+        } catch (RefusedException e) {
+            return new Failed(e.problem());
+        } catch (ExecutionException e) {
+            return new Failed(Problems.of(e.getCause() == null ? e : e.getCause(), connector.where()));
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            return new Failed(Problems.of(e, connector.where()));
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.highlander.jdbc.Request.Tokens;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.kit.Moment;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,7 @@ final class TableProtocol {
     private final Supplier<String> newRunId;
     private final Beats beats;
     private final Texts texts;
+    private final Setbacks setbacks;
 
     private final Map<String, Contest> contests = new HashMap<>();
     private final Map<Long, Contest> claims = new HashMap<>();
@@ -40,8 +43,8 @@ final class TableProtocol {
     private final Map<Long, Request> questions = new LinkedHashMap<>();
     /** Keys that somebody here wants and nobody here has. */
     private final Set<String> open = new HashSet<>();
-    /** Keys that may have no row in the table yet. Sorted, like all batches, so that two nodes don't deadlock. */
-    private final SortedMap<String, Contest> unknown = new TreeMap<>();
+    /** Keys whose rows have to be read or created, with their names. Sorted, so that two nodes don't deadlock. */
+    private final SortedMap<String, String> unknown = new TreeMap<>();
     /** Open keys that had no living holder when they were last read, with their tokens. */
     private final SortedMap<String, Long> free = new TreeMap<>();
     /** Keys that the present run has in the table and shall not keep, with the tokens of their terms. */
@@ -50,6 +53,8 @@ final class TableProtocol {
     private @Nullable Run run;
     /** Runs that are over, while their rows may still be there. */
     private final List<Run> over = new ArrayList<>();
+    /** The incarnation that has lost rows of this node, until a run has waited in full since then (rule 10). */
+    private @Nullable String doubted;
 
     private @Nullable Flight flight;
     private long lastRequest;
@@ -88,12 +93,14 @@ final class TableProtocol {
         this.newRunId = newRunId;
         this.beats = new Beats(rules);
         this.texts = new Texts(newRunId);
+        this.setbacks = new Setbacks(rules);
     }
 
     List<Action> on(Event event, Moment at) {
         actions = new ArrayList<>();
         now = at;
         endLease();
+        setbacks.expire(now.at());
         if (event instanceof Event.Claim claim) {
             claim(claim);
         } else if (event instanceof Event.Withdraw withdraw) {
@@ -113,6 +120,7 @@ final class TableProtocol {
             }
         } else if (event instanceof Event.Close) {
             closing = true;
+            pausedUntil = Math.min(pausedUntil, now.at());
             List.copyOf(claims.keySet()).forEach(this::withdraw);
         }
         if (flight != null && now.at() >= flight.limit) {
@@ -131,27 +139,32 @@ final class TableProtocol {
         long leaseEnds = run == null || run.trust == null
                 ? NEVER
                 : run.trust.deadBy(rules.lease().nanos(), now.leap());
-        return Math.min(leaseEnds, flight != null ? flight.limit : Math.max(pausedUntil, nextDueAt()));
+        return Math.min(leaseEnds, flight != null ? flight.limit : pausedUntil > now.at() ? pausedUntil : nextDueAt());
     }
 
+    /** A request that is due already and was not sent waits for the end of its setback. */
     private long nextDueAt() {
-        if (run == null) {
-            return closing ? NEVER : pausedUntil;
+        LongStream.Builder times = LongStream.builder().add(setbacks.nextRetryAt(now.at()));
+        if (run != null) {
+            times.add(beatAt).add(pollAt).add(beats.nextDeadAt(now.at()));
+            if (isSettled()) {
+                times.add(countAt).add(open.isEmpty() ? NEVER : readFreeAt);
+                free.keySet().forEach(key -> times.add(contest(key).leftUntil));
+            } else {
+                times.add(run.takesFrom).add(run.server.incarnationMayReturn() ? NEVER : lookAt);
+            }
         }
-        long due = Math.min(Math.min(beatAt, pollAt), beats.nextDeadAt());
-        if (!isSettled()) {
-            return Math.min(due, Math.min(run.takesFrom, run.server.incarnationMayReturn() ? NEVER : lookAt));
-        }
-        due = Math.min(due, Math.min(countAt, open.isEmpty() ? NEVER : readFreeAt));
-        for (String key : free.keySet()) {
-            due = Math.min(due, contest(key).leftUntil);
-        }
-        return due;
+        return times.build().filter(at -> at > now.at()).min().orElse(NEVER);
     }
 
     /** Whether keys that come free are taken. */
     boolean isReady() {
-        return run != null && run.trust != null && isSettled();
+        return run != null && run.trust != null && isSettled() && !setbacks.hinder();
+    }
+
+    /** Whether some kind of request has failed, and has not succeeded since. */
+    boolean hasSetbacks() {
+        return setbacks.areThereAny();
     }
 
     private boolean isSettled() {
@@ -172,7 +185,7 @@ final class TableProtocol {
         if (contest == null) {
             contest = new Contest(claim.key(), claim.name());
             contests.put(claim.key(), contest);
-            unknown.put(claim.key(), contest);
+            unknown.put(claim.key(), claim.name());
         }
         contest.claims.add(claim.claim());
         claims.put(claim.claim(), contest);
@@ -241,13 +254,24 @@ final class TableProtocol {
         over.add(ended);
         givenUp.clear();
         free.clear();
-        unknown.putAll(contests); // the next server may have lost these rows
+        setbacks.clear();
+        contests.forEach((key, contest) -> unknown.put(key, contest.name)); // the next server may have lost these rows
         countDiffers = false;
         for (Tenure held : holds.values()) {
             if (held.run() == ended) {
                 actions.add(new Action.Lose(held.id(), why));
             }
         }
+    }
+
+    /** Rule 10: others may still run keys that the table shows as free. */
+    private void endForLostRows(Run present) {
+        doubted = rules.waitsAfterLostRows() ? present.server.incarnation() : null;
+        end(present, Loss.REVOKED);
+    }
+
+    private boolean mayTakeAtOnce(Server server) {
+        return doubted == null && rules.isSettled(server);
     }
 
     private boolean isPresent(String id) {
@@ -273,7 +297,7 @@ final class TableProtocol {
             end(run, Loss.DISCONNECTED);
         }
         for (Run each : over) {
-            if (rules.mayLeave(each.holds)) {
+            if (rules.mayLeave(each.holds) && (closing || allows(Request.Leave.class))) {
                 return new Request.Leave(each.id);
             }
         }
@@ -299,83 +323,108 @@ final class TableProtocol {
             return questions.values().iterator().next();
         }
         boolean beatsFirst = present.holds > 0 && now.at() >= beatAt; // a child depends on that heartbeat
-        return beatsFirst ? null : texts.next(now.at());
+        return beatsFirst || !allows(Request.AboutTexts.class) ? null : texts.next(now.at());
     }
 
     private @Nullable Request nextOf(Run present) {
         boolean due = now.at() >= beatAt || present.freed != present.freedTold;
         Request other = due && !(othersFirst && present.holds == 0) ? null : nextOther(present);
         othersFirst = false;
-        return other == null && due ? new Request.Beat(present.id, present.server.incarnation(), present.freed) : other;
+        return other == null && due
+                ? new Request.Beat(present.id, present.server.incarnation(), present.lowestBeat, present.freed)
+                : other;
     }
 
     private @Nullable Request nextOther(Run present) {
         if (present.trust == null) {
             return null;
         }
-        if (!givenUp.isEmpty()) {
-            return new Request.Release(present.id, firstOf(givenUp));
+        SortedMap<String, Long> released = setbacks.batch(Request.Release.class, givenUp, now.at());
+        if (!released.isEmpty()) {
+            return new Request.Release(present.id, released);
         }
         if (recallsLeft > 0) {
             return new Request.Recall();
         }
-        if (now.at() >= pollAt) {
+        if (now.at() >= pollAt && allows(Request.Poll.class)) {
             return new Request.Poll();
         }
         NodeRow dead = beats.dead(now.at());
-        if (dead != null) {
+        if (dead != null && allows(Request.Fence.class)) {
             return new Request.Fence(dead.run(), dead.beat());
         }
-        if (!unknown.isEmpty()) {
-            Map<String, String> names = new LinkedHashMap<>();
-            firstOf(unknown).forEach((key, contest) -> names.put(key, contest.name));
-            return new Request.Find(names);
+        Request find = nextFind();
+        if (find != null) {
+            return find;
         }
         if (!isSettled()) {
             return !present.server.incarnationMayReturn() && now.at() >= lookAt ? new Request.Look() : null;
         }
-        if (present.settles) {
+        doubted = null;
+        if (present.settles && allows(Request.Settle.class)) {
             return new Request.Settle(present.server.incarnation());
         }
-        if (!open.isEmpty() && now.at() >= readFreeAt) {
-            return new Request.ReadFree();
-        }
-        if (countDiffers) {
+        if (countDiffers && allows(Request.ReadOwn.class)) {
             return new Request.ReadOwn(present.id);
         }
-        return now.at() >= countAt ? new Request.Count(present.id) : nextTake(present);
-    }
-
-    private @Nullable Request nextTake(Run present) {
-        SortedMap<String, Tokens> keys = new TreeMap<>();
-        for (Map.Entry<String, Long> each : free.entrySet()) {
-            if (keys.size() < rules.batch() && now.at() >= contest(each.getKey()).leftUntil) {
-                keys.put(
-                        each.getKey(),
-                        new Tokens(each.getValue(), rules.nextToken(each.getValue(), now.wallMicros() / 1000)));
-            }
+        if (now.at() >= countAt && allows(Request.Count.class)) {
+            return new Request.Count(present.id);
         }
-        return keys.isEmpty() ? null : new Request.Take(present.id, present.server.incarnation(), keys);
+        Request take = nextTake(present);
+        if (take != null || open.isEmpty() || now.at() < readFreeAt) {
+            return take;
+        }
+        readFreeAt = now.at() + rules.lease().nanos();
+        open.forEach(key -> unknown.put(key, contest(key).name));
+        return nextFind();
     }
 
-    private <T> SortedMap<String, T> firstOf(SortedMap<String, T> all) {
-        SortedMap<String, T> batch = new TreeMap<>();
-        all.entrySet().stream().limit(rules.batch()).forEach(each -> batch.put(each.getKey(), each.getValue()));
-        return batch;
+    private boolean allows(Class<? extends Request> kind) {
+        return setbacks.allow(kind, now.at());
+    }
+
+    private @Nullable Request nextFind() {
+        SortedMap<String, String> names = setbacks.batch(Request.Find.class, unknown, now.at());
+        return names.isEmpty() ? null : new Request.Find(names);
+    }
+
+    /** A key whose release is not confirmed is left out: that release could still hit the new term. */
+    private @Nullable Request nextTake(Run present) {
+        SortedMap<String, Long> due = new TreeMap<>(free);
+        due.keySet().removeIf(key -> now.at() < contest(key).leftUntil || givenUp.containsKey(key));
+        SortedMap<String, Tokens> keys = new TreeMap<>();
+        setbacks.batch(Request.Take.class, due, now.at())
+                .forEach((key, seen) ->
+                        keys.put(key, new Tokens(seen, rules.nextToken(seen, now.wallMicros() / 1000))));
+        return keys.isEmpty()
+                ? null
+                : new Request.Take(present.id, present.server.incarnation(), present.lowestBeat, keys);
     }
 
     // What came of it.
 
     private void replied(Flight done, Reply reply) {
         flight = null;
-        if (reply instanceof Reply.None || reply instanceof Reply.Undone) {
-            boolean isUnknown = reply instanceof Reply.None;
-            failures = isUnknown ? failures + 1 : 0;
-            pausedUntil = now.at() + (isUnknown ? rules.pause(failures) : rules.poll() / 4);
-            failed(done.request, isUnknown);
+        if (reply instanceof Reply.Undone) {
+            pausedUntil = now.at() + rules.poll() / 4;
+            failed(done.request, false);
             return;
         }
-        failures = 0;
+        boolean isTrusted = run != null && run.trust != null;
+        if (reply instanceof Reply.None || reply instanceof Reply.Refused) {
+            boolean isRefused = reply instanceof Reply.Refused;
+            failures++;
+            pausedUntil = now.at() + (isRefused && !isTrusted ? rules.backoff(failures) : rules.pause(failures));
+            if (done.request instanceof Request.Leave || (isTrusted && isDelayedAlone(done.request))) {
+                setbacks.failed(done.request, isRefused, now.at());
+            }
+            failed(done.request, true);
+            return;
+        }
+        if (isTrusted || done.request instanceof Request.Beat) {
+            failures = 0;
+        }
+        setbacks.succeeded(done.request);
         if (done.request instanceof Request.Look && reply instanceof Reply.Looked looked) {
             looked(looked.server());
         } else if (done.request instanceof Request.Enter enter && reply instanceof Reply.Rows) {
@@ -402,10 +451,6 @@ final class TableProtocol {
             readFreeAt = now.at();
         } else if (done.request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
             found(find, keys.tokens());
-        } else if (done.request instanceof Request.ReadFree && reply instanceof Reply.Keys keys) {
-            free.clear();
-            readFreeAt = now.at() + rules.lease().nanos();
-            keys.tokens().forEach(this::isFree);
         } else if (done.request instanceof Request.Take take && reply instanceof Reply.Keys keys) {
             took(take, keys.tokens());
         } else if (done.request instanceof Request.Release release && reply instanceof Reply.Rows) {
@@ -433,6 +478,14 @@ final class TableProtocol {
         }
     }
 
+    /** Nothing works without heartbeats and looks. Questions and readings of notes have a limited number of attempts. */
+    private static boolean isDelayedAlone(Request request) {
+        return !(request instanceof Request.Beat
+                || request instanceof Request.Look
+                || request instanceof Request.Question
+                || request instanceof Request.Recall);
+    }
+
     /** What is still wanted is sent again in its turn, since it is derived from the state. */
     private void failed(Request request, boolean isUnknown) {
         if (request instanceof Request.Enter enter
@@ -446,6 +499,10 @@ final class TableProtocol {
             countAt = now.at();
         } else if (request instanceof Request.Leave leave && closing) {
             over.removeIf(each -> each.id.equals(leave.run())); // the others will find that it is gone
+        } else if (request instanceof Request.Leave) {
+            Collections.rotate(over, -1); // only this row may be locked
+        } else if (request instanceof Request.Fence fence) {
+            beats.putLast(fence.run());
         } else if (request instanceof Request.Question question && isUnknown) {
             answer(question.number(), new Reply.None());
         } else if (request instanceof Request.Recall) {
@@ -466,10 +523,11 @@ final class TableProtocol {
     private void looked(Server server) {
         lookAt = now.at() + rules.poll();
         if (run == null) {
+            doubted = server.incarnation().equals(doubted) ? doubted : null;
             if (!closing) {
                 run = new Run(newRunId.get(), server);
             }
-        } else if (!isSettled() && server.incarnation().equals(run.server.incarnation()) && rules.isSettled(server)) {
+        } else if (!isSettled() && server.incarnation().equals(run.server.incarnation()) && mayTakeAtOnce(server)) {
             run.takesFrom = now.at();
             run.settles = false;
         }
@@ -481,12 +539,13 @@ final class TableProtocol {
                 pausedUntil = now.at() + rules.poll(); // the next run may fare the same
                 actions.add(new Action.Stray());
             }
-            end(present, Loss.REVOKED);
+            endForLostRows(present);
             return;
         }
         if (present.trust == null) {
             begin(present);
         }
+        present.lowestBeat++;
         present.trust = rules.trustedFrom(sent, now);
         present.freedTold = beat.freed();
         beatAt = sent.at() + rules.lease().heartbeat();
@@ -500,10 +559,10 @@ final class TableProtocol {
         readFreeAt = now.at();
         countAt = now.at() + rules.lease().nanos();
         present.takesFrom = now.at();
-        if (!rules.isSettled(present.server)) {
+        if (!mayTakeAtOnce(present.server)) {
             present.takesFrom += rules.firstWait(present.server);
             present.settles = !present.server.incarnationMayReturn();
-            actions.add(new Action.Wait(present.takesFrom, present.server));
+            actions.add(new Action.Wait(present.takesFrom, present.server, doubted != null));
         }
     }
 
@@ -513,6 +572,11 @@ final class TableProtocol {
         over.forEach(each -> ours.add(each.id));
         if (run != null) {
             ours.add(run.id);
+            for (NodeRow row : rows) {
+                if (row.run().equals(run.id)) {
+                    run.lowestBeat = Math.max(run.lowestBeat, row.beat()); // heartbeats whose replies were lost
+                }
+            }
         }
         List<NodeRow> others =
                 rows.stream().filter(row -> !ours.contains(row.run())).toList();
@@ -523,10 +587,8 @@ final class TableProtocol {
 
     private void found(Request.Find find, Map<String, Long> tokens) {
         unknown.keySet().removeAll(find.keys().keySet());
+        free.keySet().removeAll(find.keys().keySet());
         tokens.forEach(this::isFree);
-        if (tokens.size() < find.keys().size()) {
-            readFreeAt = now.at(); // the holders of the others may be dead
-        }
     }
 
     private void isFree(String key, long token) {
@@ -575,7 +637,7 @@ final class TableProtocol {
         countDiffers = false;
         for (Tenure held : holds.values()) {
             if (held.run() == present && !Long.valueOf(held.token()).equals(tokens.get(held.contest().key))) {
-                end(present, Loss.REVOKED); // somebody has changed the table by hand
+                endForLostRows(present); // somebody has changed the table
                 return;
             }
         }

@@ -79,6 +79,11 @@ class TableRules {
         return deadAfter(server.longestLease());
     }
 
+    /** Rule 10: a node whose rows have vanished or gone back waits in full, whatever the table says about earlier waits. */
+    boolean waitsAfterLostRows() {
+        return true;
+    }
+
     // Times that safety does not rest on.
 
     /** From one poll to the next: a tenth of the lease, at most a second. */
@@ -99,5 +104,10 @@ class TableRules {
     /** The pause after so many requests without a reply. */
     final long pause(int failures) {
         return failures <= 1 ? 0 : Math.min(poll(), (SECOND / 40) << Math.min(failures, 10));
+    }
+
+    /** The pause after so many refusals: from half a poll to a lease. */
+    final long backoff(int failures) {
+        return Math.min(lease.nanos(), (poll() / 4) << Math.min(failures, 16));
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.Request.Tokens;
-import dev.highlander.lock.Lease;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -38,16 +37,16 @@ final class AsynchronousCommitTest {
                 Connection connection = DriverManager.getConnection(server.url());
                 Statement plain = connection.createStatement()) {
             plain.execute("set synchronous_commit = off");
-            Tables tables =
-                    new Tables(connection, new Tables.Identity(new Object(), "node", Lease.DEFAULT, false, "texts"));
+            Tables tables = TablesTest.open(connection);
             String incarnation =
                     ((Reply.Looked) tables.execute(new Request.Look())).server().incarnation();
             plain.execute(NOTE);
             tables.execute(new Request.Enter("run"));
             tables.execute(new Request.Find(Map.of("key", "key")));
 
-            assertThat(tables.execute(new Request.Beat("run", incarnation, 0))).isEqualTo(new Reply.Rows(1));
-            assertThat(tables.execute(new Request.Take("run", incarnation, Map.of("key", new Tokens(0, 1)))))
+            assertThat(tables.execute(new Request.Beat("run", incarnation, 0, 0)))
+                    .isEqualTo(new Reply.Rows(1));
+            assertThat(tables.execute(new Request.Take("run", incarnation, 0, Map.of("key", new Tokens(0, 1)))))
                     .isEqualTo(new Reply.Keys(Map.of("key", 1L)));
 
             List<String> committed = new ArrayList<>();

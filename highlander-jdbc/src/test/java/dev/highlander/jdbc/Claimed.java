@@ -15,7 +15,7 @@ final class Claimed implements Claimant {
     private final Claim claim;
 
     Claimed(JdbcLocks locks, String key) {
-        claim = locks.claim(Key.of(key), this);
+        claim = locks.claim(Key.parse(key), this);
     }
 
     Hold await() throws Exception {

@@ -84,7 +84,7 @@ final class ExplorationTest {
     }
 
     static Stream<Config> two_faults() {
-        return Stream.of(Mutant.values())
+        return Mutant.explored()
                 .map(ExploreMutantsTest::worldOf)
                 .filter(config -> config.faults() == 2 && !config.ways().contains(Way.NAMES_COME_BACK))
                 .distinct();

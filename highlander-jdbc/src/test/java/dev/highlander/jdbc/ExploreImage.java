@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The state of a node. A time that is only asked whether it has come is written as the number of steps until then. So is the
@@ -74,6 +75,10 @@ final class ExploreImage extends Image {
                     "TableProtocol.actions",
                     "Flight.number",
                     "Beats.rules",
+                    "Setbacks.rules",
+                    "Run.lowestBeat",
+                    "Beat.lowestBeat",
+                    "Take.lowestBeat",
                     "Texts.newId",
                     "State.deleted" -> {}
             case "TableProtocol.pausedUntil",
@@ -84,6 +89,7 @@ final class ExploreImage extends Image {
                     "TableProtocol.readFreeAt",
                     "Run.takesFrom",
                     "Flight.limit",
+                    "Setback.retryAt",
                     "Contest.leftUntil" -> due((Long) value);
             // The protocol plans its next event by what the machine had slept at the last one.
             case "TableProtocol.now" -> write((node.leap() - ((Moment) value).leap()) / node.step());
@@ -91,6 +97,8 @@ final class ExploreImage extends Image {
             case "Run.trust", "Flight.sent" -> moment((Moment) value);
             case "TableProtocol.failures" ->
                 write(Math.min((Integer) value, 2)); // the next pause ends at the next step
+            case "Setbacks.byKind" -> setbacks((Map<?, ?>) value);
+            case "Setback.failures" -> write(Math.min((Integer) value, 2));
             case "TableProtocol.holds" -> any(((Map<?, ?>) value).values());
             case "Tenure.id", "Child.hold" -> write(holds.computeIfAbsent(value, hold -> holds.size()));
             case "Child.run" -> {
@@ -99,6 +107,12 @@ final class ExploreImage extends Image {
             }
             default -> any(value);
         }
+    }
+
+    private void setbacks(Map<?, ?> byKind) {
+        Map<String, Object> byName = new TreeMap<>();
+        byKind.forEach((kind, setback) -> byName.put(kind.toString(), setback));
+        any(byName);
     }
 
     private void due(long at) {

@@ -21,7 +21,7 @@ final class ExploreMutantsTest {
 
     /** One fault or none shows them, so they are found at once. */
     static Stream<Mutant> is_found() {
-        return Stream.of(Mutant.values()).filter(mutant -> worldOf(mutant).faults() < 2);
+        return Mutant.explored().filter(mutant -> worldOf(mutant).faults() < 2);
     }
 
     @ParameterizedTest
@@ -32,7 +32,7 @@ final class ExploreMutantsTest {
     }
 
     static Stream<Mutant> is_found_with_two_faults() {
-        return Stream.of(Mutant.values()).filter(mutant -> worldOf(mutant).faults() == 2);
+        return Mutant.explored().filter(mutant -> worldOf(mutant).faults() == 2);
     }
 
     private static void assertFound(Mutant mutant) {
@@ -68,6 +68,7 @@ final class ExploreMutantsTest {
                     RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST -> world(2, Move.STANDBY_FALLS_BEHIND);
             case RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK ->
                 new Config(2, Set.of(Move.STANDBY_FALLS_BEHIND, Move.RESTARTS), 2, Set.of(Way.NAMES_COME_BACK));
+            default -> throw new IllegalArgumentException("Only the simulation finds " + mutant);
         };
     }
 

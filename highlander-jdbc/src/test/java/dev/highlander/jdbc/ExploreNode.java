@@ -130,11 +130,21 @@ final class ExploreNode {
         return new Output(hungUp, request, started);
     }
 
+    /** Beats are only compared for being equal here, and no dump is restored. */
+    private static Request withoutLowestBeat(Request request) {
+        if (request instanceof Request.Beat beat) {
+            return new Request.Beat(beat.run(), beat.incarnation(), 0, beat.freed());
+        }
+        return request instanceof Request.Take take
+                ? new Request.Take(take.run(), take.incarnation(), 0, take.keys())
+                : request;
+    }
+
     private void handle(Event event) {
         for (Action action : protocol.on(event, new Moment(at, leap, clock * 1000L))) {
             if (action instanceof Action.Send send) {
                 flight = send.number();
-                request = send.request();
+                request = withoutLowestBeat(send.request());
                 if (request instanceof Request.Take take && !mistakes.startsAfterTheReply()) {
                     Child early = new Child(-1, take.run(), take.keys().get(KEY).next());
                     children.add(early);

@@ -123,7 +123,7 @@ final class ExploreTables {
     static boolean onlyReads(Request request) {
         return request instanceof Request.Look
                 || request instanceof Request.Poll
-                || request instanceof Request.ReadFree
+                || request instanceof Request.Find // the one key has its row from the start
                 || request instanceof Request.Count
                 || request instanceof Request.ReadOwn;
     }

@@ -69,4 +69,24 @@ class Mistakes {
     boolean serverHasANewNameAfterEachStart() {
         return true;
     }
+
+    /** Rule 9. */
+    boolean statementCommitsByItself() {
+        return true;
+    }
+
+    /** Rule 9. */
+    boolean serverEndsAWaitForALock() {
+        return true;
+    }
+
+    /** Rule 10. */
+    boolean beatComparesTheOwnBeat() {
+        return true;
+    }
+
+    /** Rule 10. */
+    boolean takeComparesTheOwnBeat() {
+        return true;
+    }
 }

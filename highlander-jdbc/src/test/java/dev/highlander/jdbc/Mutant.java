@@ -2,12 +2,14 @@ package dev.highlander.jdbc;
 
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.kit.Moment;
+import java.util.EnumSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The protocol without one of its rules: the rule, and the mistake. */
 @SuppressWarnings("ImmutableEnumChecker") // they hold no state
 enum Mutant {
-    RULE_1_INSERTS_AGAIN(8, lease -> new TableRules(lease) {
+    RULE_1_INSERTS_AGAIN(4, lease -> new TableRules(lease) {
         @Override
         boolean mayInsertAgain() {
             return true;
@@ -25,19 +27,19 @@ enum Mutant {
             return true;
         }
     }),
-    RULE_3_STARTS_WITHOUT_A_LOOK_AT_THE_LEASE(65, new Mistakes() {
+    RULE_3_STARTS_WITHOUT_A_LOOK_AT_THE_LEASE(42, new Mistakes() {
         @Override
         boolean startsOnlyWhileTheLeaseLasts() {
             return false;
         }
     }),
-    RULE_3_DOES_NOT_COUNT_WHAT_THE_MACHINE_SLEPT(4, new Mistakes() {
+    RULE_3_DOES_NOT_COUNT_WHAT_THE_MACHINE_SLEPT(2, new Mistakes() {
         @Override
         boolean countsWhatTheMachineSlept() {
             return false;
         }
     }),
-    RULE_3_DELETES_ITS_ROW_BEFORE_THE_CHILD_IS_DOWN(3, lease -> new TableRules(lease) {
+    RULE_3_DELETES_ITS_ROW_BEFORE_THE_CHILD_IS_DOWN(1, lease -> new TableRules(lease) {
         @Override
         boolean mayLeave(int holds) {
             return true;
@@ -55,13 +57,13 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_4_DOES_NOT_COMPARE_THE_TOKEN(28, new Mistakes() {
+    RULE_4_DOES_NOT_COMPARE_THE_TOKEN(8, new Mistakes() {
         @Override
         boolean takeComparesTheToken() {
             return false;
         }
     }),
-    RULE_4_ADDS_ONE_TO_THE_TOKEN(3, lease -> new TableRules(lease) {
+    RULE_4_ADDS_ONE_TO_THE_TOKEN(1, lease -> new TableRules(lease) {
         @Override
         long nextToken(long seen, long clockMillis) {
             return seen + 1;
@@ -79,19 +81,19 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_5_RELEASES_WITHOUT_THE_TOKEN(1, new Mistakes() {
+    RULE_5_RELEASES_WITHOUT_THE_TOKEN(21, new Mistakes() {
         @Override
         boolean releaseComparesTheToken() {
             return false;
         }
     }),
-    RULE_6_WAITS_ONE_LEASE_ONLY(18, lease -> new TableRules(lease) {
+    RULE_6_WAITS_ONE_LEASE_ONLY(20, lease -> new TableRules(lease) {
         @Override
         long deadAfter(long itsLease) {
             return itsLease;
         }
     }),
-    RULE_6_COUNTS_FROM_THE_SENDING(116, lease -> new TableRules(lease) {
+    RULE_6_COUNTS_FROM_THE_SENDING(198, lease -> new TableRules(lease) {
         @Override
         long watchedFrom(Moment sent, Moment received) {
             return sent.at();
@@ -111,33 +113,63 @@ enum Mutant {
                     return false;
                 }
             }),
-    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(65, new Mistakes() {
+    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(17, new Mistakes() {
         @Override
         boolean beatNamesTheServer() {
             return false;
         }
     }),
-    RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS(22, new Mistakes() {
+    RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS(2116, new Mistakes() {
         @Override
         boolean takeNamesTheServer() {
             return false;
         }
     }),
-    RULE_8_DOES_NOT_WAIT(21, lease -> new TableRules(lease) {
+    RULE_8_DOES_NOT_WAIT(2, lease -> new TableRules(lease) {
         @Override
         long firstWait(Server server) {
             return 0;
         }
     }),
-    RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST(2, new Mistakes() {
+    RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST(53, new Mistakes() {
         @Override
         boolean serverHasANewNameAfterEachStart() {
             return false;
         }
     }),
-    RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK(508, new Mistakes() {
+    RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK(135, new Mistakes() {
         @Override
         boolean knowsThatNamesComeBack() {
+            return false;
+        }
+    }),
+    RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP(1, new Mistakes() {
+        @Override
+        boolean statementCommitsByItself() {
+            return false;
+        }
+    }),
+    RULE_9_GIVES_UP_ON_THE_CLIENT_ONLY(4, new Mistakes() {
+        @Override
+        boolean serverEndsAWaitForALock() {
+            return false;
+        }
+    }),
+    RULE_10_TAKES_A_MISSING_ROW_FOR_PROOF(5, lease -> new TableRules(lease) {
+        @Override
+        boolean waitsAfterLostRows() {
+            return false;
+        }
+    }),
+    RULE_10_BEATS_ON_AN_OLDER_ROW(3951, new Mistakes() {
+        @Override
+        boolean beatComparesTheOwnBeat() {
+            return false;
+        }
+    }),
+    RULE_10_TAKES_WITH_AN_OLDER_ROW(977, new Mistakes() {
+        @Override
+        boolean takeComparesTheOwnBeat() {
             return false;
         }
     });
@@ -145,6 +177,11 @@ enum Mutant {
     final long seed;
     final Mistakes mistakes;
     final Function<Lease, TableRules> rules;
+
+    /** The exploration has no row locks and no dumps. */
+    static Stream<Mutant> explored() {
+        return EnumSet.range(RULE_1_INSERTS_AGAIN, RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK).stream();
+    }
 
     /** {@code seed} shows the mistake quickly, as long as the simulation stays as it is. */
     Mutant(long seed, Mistakes mistakes) {

@@ -14,6 +14,10 @@ abstract class MySqlContract extends JdbcContract {
         Assumptions.assumeTrue(make.isInstalled(), make.missing());
         MySqlServer server = MySqlServer.start(make);
         administer(server.url(), make.name(), "create user " + USER + " identified by '" + USER + "'");
+        if (make == Make.MYSQL) {
+            Administrator.execute(
+                    server.url(), "grant select on performance_schema.replication_connection_status to " + USER);
+        }
         return server;
     }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Without any one of the rules two copies run, or a token falls, and the simulation sees it. */
+/** Without any one of the rules two copies run, a token falls or a key stays blocked, and the simulation sees it. */
 final class SimMutantsTest {
     private static final long MOST_SEEDS = 20_000;
 
@@ -23,6 +23,9 @@ final class SimMutantsTest {
     }
 
     private static Optional<String> violation(Mutant mutant, long seed) {
-        return new SimWorld(seed, mutant.mistakes, mutant.rules).run(60).violation();
+        SimJudge judge = new SimWorld(seed, mutant.mistakes, mutant.rules).run(60);
+        return mutant == Mutant.RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP
+                ? judge.idle().stream().findFirst().map(key -> "nobody runs " + key)
+                : judge.violation();
     }
 }

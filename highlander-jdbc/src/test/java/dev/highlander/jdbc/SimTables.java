@@ -63,6 +63,11 @@ final class SimTables {
         }
     }
 
+    /** Somebody replaces all rows while the server runs. */
+    void restore(State dump) {
+        state = dump;
+    }
+
     /** The rows of nodes as a statement sees them that begins now and then waits for a lock. */
     Set<String> runs() {
         return state.nodes.keySet();
@@ -81,6 +86,7 @@ final class SimTables {
         } else if (request instanceof Request.Beat beat) {
             NodeRow row = state.nodes.get(beat.run());
             if (row == null
+                    || (row.beat() < beat.lowestBeat() && rules.beatComparesTheOwnBeat())
                     || (rules.beatNamesTheServer() && !beat.incarnation().equals(incarnation()))) {
                 return new Reply.Rows(0);
             }
@@ -96,14 +102,6 @@ final class SimTables {
             return delete(now, leave.run());
         } else if (request instanceof Request.Find find) {
             return find(now, find);
-        } else if (request instanceof Request.ReadFree) {
-            Map<String, Long> free = new TreeMap<>();
-            state.keys.forEach((key, row) -> {
-                if (!state.nodes.containsKey(row.holder) || !rules.takesOnlyFreeKeys()) {
-                    free.put(key, row.token);
-                }
-            });
-            return new Reply.Keys(free);
         } else if (request instanceof Request.Take take) {
             return take(now, take, runsAtItsBegin);
         } else if (request instanceof Request.Release release) {
@@ -136,7 +134,7 @@ final class SimTables {
                 put(now, key, new KeyRow(NOBODY, 0));
             }
             KeyRow row = state.keys.get(key);
-            if (row.holder.equals(NOBODY)) {
+            if (!state.nodes.containsKey(row.holder) || !rules.takesOnlyFreeKeys()) {
                 free.put(key, row.token);
             }
         }
@@ -145,16 +143,26 @@ final class SimTables {
 
     private Reply take(long now, Request.Take take, Set<String> runsAtItsBegin) {
         Map<String, Long> taken = new TreeMap<>();
+        NodeRow own = state.nodes.get(take.run());
+        boolean hasGoneBack = own != null && own.beat() < take.lowestBeat() && rules.takeComparesTheOwnBeat();
         for (Map.Entry<String, Tokens> each : take.keys().entrySet()) {
             KeyRow row = state.keys.get(each.getKey());
             if (row != null
                     && (row.token == each.getValue().seen() || !rules.takeComparesTheToken())
                     && (!runsAtItsBegin.contains(row.holder) || !rules.takesOnlyFreeKeys())
                     && runsAtItsBegin.contains(take.run())
+                    && !hasGoneBack
                     && (take.incarnation().equals(incarnation()) || !rules.takeNamesTheServer())) {
                 put(now, each.getKey(), new KeyRow(take.run(), each.getValue().next()));
                 taken.put(each.getKey(), each.getValue().next());
             }
+        }
+        if (!taken.isEmpty()) { // then the node reads which keys it has, and sees those of an earlier take too
+            own(take.run()).forEach((key, token) -> {
+                if (take.keys().containsKey(key) && take.keys().get(key).next() == token) {
+                    taken.put(key, token);
+                }
+            });
         }
         return new Reply.Keys(taken);
     }

@@ -1,14 +1,17 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.jdbc.SimTables.State;
 import dev.highlander.lock.Lease;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes, network and server in one thread and virtual time. One seed decides everything. */
@@ -23,6 +26,7 @@ final class SimWorld {
     private final Function<Lease, TableRules> rules;
     private final SimJudge judge = new SimJudge();
     private final SimTables tables;
+    private final SimRowLocks locks = new SimRowLocks();
     private final PriorityQueue<Due> queue = new PriorityQueue<>();
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<String> keys;
@@ -81,10 +85,37 @@ final class SimWorld {
         calm = true;
         cutUntil = now;
         passUntil(now + 8 * L);
+        List<String> expected = keys;
+        if (keys.size() > 1 && chance(0.5)) {
+            trace(() -> "somebody locks the row of the first key for good");
+            locks.lock(Set.of(keys.get(0)), Long.MAX_VALUE);
+            expected = keys.subList(1, keys.size());
+            replaceAllNodes();
+        } else if (chance(0.3)) {
+            restoreADump();
+        }
         long since = now;
         passUntil(now + 3 * L);
-        keys.forEach(key -> judge.expectRunSince(key, since));
+        expected.forEach(key -> judge.expectRunSince(key, since));
         return judge;
+    }
+
+    private void replaceAllNodes() {
+        for (int place = 0; place < nodes.size(); place++) {
+            nodes.get(place).die();
+            begin(place);
+        }
+        passUntil(now + 6 * L);
+    }
+
+    /** The server keeps its name. Each node has sent a heartbeat since the dump, and no new node starts: see rule 10. */
+    private void restoreADump() {
+        State dump = tables.state();
+        boolean isOlderThanAllRuns = chance(0.3);
+        passUntil(now + (long) ((0.3 + 3 * random.nextDouble()) * L));
+        trace(() -> "a dump is restored");
+        tables.restore(isOlderThanAllRuns ? new State(0, Map.of(), dump.keys(), dump.settled(), Set.of()) : dump);
+        passUntil(now + 4 * L);
     }
 
     private void passUntil(long end) {
@@ -120,7 +151,14 @@ final class SimWorld {
         } else if (which < 0.4) {
             node.close();
             begin(place);
-        } else if (which < 0.7) {
+        } else if (which < 0.45) {
+            List<String> rows = Stream.concat(
+                            keys.stream(), tables.runs().stream().sorted())
+                    .toList();
+            String row = rows.get(random.nextInt(rows.size()));
+            locks.lock(Set.of(row), now + length);
+            trace(() -> "somebody locks the row " + row + " for " + length / MILLI + " ms");
+        } else if (which < 0.72) {
             slow = Slow.values()[random.nextInt(3)];
             slowFrom = now;
             cutFrom = now + (long) (random.nextDouble() * L / 2);
@@ -145,21 +183,52 @@ final class SimWorld {
 
     /** Has a request executed, now or much later, and brings its reply, if none of both is lost. */
     void send(SimNode node, Request request, Consumer<Reply> reply) {
-        boolean isCut = now >= cutFrom && now < cutUntil && (cut == null || cut == node);
+        boolean isCut = isCut(node);
         if (isCut && chance(lossOfRequests)) {
             return;
         }
+        Consumer<Reply> answer = result -> {
+            trace(() -> tables.incarnation() + ": " + request + " -> " + result);
+            if (!isCut) {
+                at(now + trip(Slow.REPLIES), () -> reply.accept(result));
+            }
+        };
         at(now + trip(Slow.REQUESTS), () -> {
             Set<String> runs = tables.runs();
-            boolean waits = !calm && chance(0.1 * trouble);
-            at(now + (waits ? (long) (random.nextDouble() * 2 * L) : 0), () -> {
-                Reply answer = tables.execute(request, waits ? runs : tables.runs(), now);
-                trace(() -> tables.incarnation() + ": " + request + " -> " + answer);
-                if (!isCut) {
-                    at(now + trip(Slow.REPLIES), () -> reply.accept(answer));
+            boolean isSlow = !calm && chance(0.1 * trouble);
+            at(
+                    now + (isSlow ? (long) (random.nextDouble() * 2 * L) : 0),
+                    () -> execute(node, request, runs, now, answer));
+        });
+    }
+
+    private boolean isCut(SimNode node) {
+        return now >= cutFrom && now < cutUntil && (cut == null || cut == node);
+    }
+
+    /** {@code runs} are those that the statement saw at its begin. It has waited for row locks since {@code since}. */
+    private void execute(SimNode node, Request request, Set<String> runs, long since, Consumer<Reply> answer) {
+        if (locks.blocks(request, now)) {
+            if (now - since > L) {
+                judge.violated("a request that was given up still waits on the server: " + request);
+            } else if (now > since && mistakes.serverEndsAWaitForALock()) {
+                answer.accept(new Reply.Refused());
+            } else {
+                at(now + L / 10, () -> execute(node, request, runs, since, answer));
+            }
+        } else if (mistakes.statementCommitsByItself()
+                || !(request instanceof Request.Take || request instanceof Request.Release)) {
+            answer.accept(tables.execute(request, runs, now));
+        } else {
+            Set<String> rows = SimRowLocks.rowsOf(request);
+            locks.lock(rows, Long.MAX_VALUE);
+            at(now + 2 * delay(), () -> {
+                if (!isCut(node)) { // or the commit never comes
+                    locks.unlock(rows);
+                    answer.accept(tables.execute(request, runs, now));
                 }
             });
-        });
+        }
     }
 
     /** One way through the network: quick, slow but still in time, or much too late. */

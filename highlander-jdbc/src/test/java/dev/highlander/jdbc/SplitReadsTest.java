@@ -48,8 +48,7 @@ final class SplitReadsTest {
 
     private static Connection withTables(String url) throws Exception {
         Connection connection = DriverManager.getConnection(url);
-        new Tables(connection, new Tables.Identity(new Object(), "node", Lease.DEFAULT, false, "texts"))
-                .execute(new Request.Look());
+        TablesTest.open(connection).execute(new Request.Look());
         return connection;
     }
 

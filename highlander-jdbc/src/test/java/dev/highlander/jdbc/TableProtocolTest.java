@@ -2,6 +2,7 @@ package dev.highlander.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.jdbc.SimTables.State;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.kit.Moment;
@@ -20,13 +21,15 @@ final class TableProtocolTest {
     private static final Reply NOTES = new Reply.Notes(Map.of("id", "a note"));
 
     private final SimTables tables = new SimTables(new Mistakes(), false, L, new SimJudge());
-    private final TableProtocol protocol =
-            new TableProtocol(new TableRules(Lease.DEFAULT), () -> "run-" + tables.incarnation());
+    private int runs;
+    private final TableProtocol protocol = new TableProtocol(new TableRules(Lease.DEFAULT), () -> "run-" + ++runs);
     private final List<Action> actions = new ArrayList<>();
     private final List<Request> requests = new ArrayList<>();
     private long now = SECOND;
     /** Requests that get no reply; the first one says that nobody knows what came of it. */
     private Predicate<Request> lost = request -> false;
+    /** The reply to those requests. A refused one is not executed. */
+    private Reply failure = new Reply.None();
 
     private void on(Event event) {
         Action.@Nullable Send send = null;
@@ -36,10 +39,14 @@ final class TableProtocolTest {
         }
         if (send != null) {
             requests.add(send.request());
+            if (failure instanceof Reply.Refused && lost.test(send.request())) {
+                on(new Event.Replied(send.number(), failure));
+                return;
+            }
             Reply reply = send.request() instanceof Request.Recall
                     ? NOTES
                     : tables.execute(send.request(), Set.copyOf(tables.runs()), now);
-            on(new Event.Replied(send.number(), lost.test(send.request()) ? new Reply.None() : reply));
+            on(new Event.Replied(send.number(), lost.test(send.request()) ? failure : reply));
         }
     }
 
@@ -186,7 +193,7 @@ final class TableProtocolTest {
                 .keys()
                 .get("a")
                 .next();
-        assertThat(requests).contains(new Request.Release("run-server-1", Map.of("a", first)));
+        assertThat(requests).contains(new Request.Release("run-1", Map.of("a", first)));
         assertThat(all(Action.Grant.class).get(0).token()).isGreaterThan(first);
     }
 
@@ -204,6 +211,54 @@ final class TableProtocolTest {
         assertThat(all(Action.Grant.class)).hasSize(1);
         pass(L);
         assertThat(all(Action.Grant.class)).hasSize(2);
+    }
+
+    @Test
+    void a_node_whose_row_has_vanished_waits_although_the_server_is_the_same() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+
+        tables.restore(new State(0, Map.of(), Map.of(), tables.incarnation(), Set.of()));
+        pass(L / 5);
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+
+        pass(L);
+        assertThat(all(Action.Wait.class)).extracting(Action.Wait::rowsAreLost).containsExactly(false, true);
+        assertThat(all(Action.Grant.class)).hasSize(1);
+        pass(L);
+        assertThat(all(Action.Grant.class)).hasSize(2);
+    }
+
+    @Test
+    void a_node_whose_takes_are_refused_is_not_ready_and_backs_off() {
+        failure = new Reply.Refused();
+        lost = request -> request instanceof Request.Take;
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        pass(2 * L);
+        requests.clear();
+
+        for (int i = 0; i < 100; i++) {
+            pass(SECOND);
+            assertThat(protocol.isReady()).isFalse();
+        }
+        assertThat(count(Request.Take.class)).as("once a lease").isEqualTo(10);
+
+        lost = request -> false;
+        pass(L);
+        assertThat(protocol.isReady()).isTrue();
+    }
+
+    @Test
+    void a_node_that_is_refused_at_its_start_backs_off() {
+        failure = new Reply.Refused();
+        lost = request -> request instanceof Request.Enter;
+        awaitFirstGrants();
+        requests.clear();
+
+        pass(10 * L);
+
+        assertThat(count(Request.Enter.class)).as("once a lease").isEqualTo(10);
     }
 
     @Test

@@ -7,11 +7,14 @@ import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.Request.Tokens;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Namespace;
+import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -19,7 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The statements judge by the table as it is, on each database: rules 4 to 7. */
+/** The statements judge by the table as it is, on each database: rules 4 to 7, and 10. */
 final class TablesTest {
     private static final List<MySqlServer> STARTED = new ArrayList<>();
 
@@ -43,11 +46,12 @@ final class TablesTest {
         STARTED.forEach(MySqlServer::close);
     }
 
-    private static Tables open(Connection connection) throws Exception {
-        return new Tables(connection, new Tables.Identity(new Object(), "node ł", Lease.DEFAULT, false, "texts"));
+    static Tables open(Connection connection) throws Exception {
+        Identity identity = new Identity(new Object(), "node ł", Lease.DEFAULT, Namespace.DEFAULT, false, null);
+        return new Tables(connection, identity, Time.system());
     }
 
-    private static String incarnation(Tables tables) throws Exception {
+    static String incarnation(Tables tables) throws Exception {
         return ((Reply.Looked) tables.execute(new Request.Look())).server().incarnation();
     }
 
@@ -64,7 +68,7 @@ final class TablesTest {
     }
 
     private static Request.Take take(String run, String incarnation, String key, long seen, long next) {
-        return new Request.Take(run, incarnation, Map.of(key, new Tokens(seen, next)));
+        return new Request.Take(run, incarnation, 0, Map.of(key, new Tokens(seen, next)));
     }
 
     @ParameterizedTest
@@ -100,13 +104,15 @@ final class TablesTest {
             String next = enter(tables);
             String key = key(tables);
             tables.execute(take(dead, incarnation, key, 0, 1));
-            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0))).isEqualTo(new Reply.Rows(1));
+            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0, 0)))
+                    .isEqualTo(new Reply.Rows(1));
 
             assertThat(tables.execute(new Request.Fence(dead, 0))).isEqualTo(new Reply.Rows(0));
             assertThat(tables.execute(new Request.Fence(dead, 1))).isEqualTo(new Reply.Rows(1));
 
-            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0))).isEqualTo(new Reply.Rows(0));
-            assertThat(((Reply.Keys) tables.execute(new Request.ReadFree())).tokens())
+            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0, 0)))
+                    .isEqualTo(new Reply.Rows(0));
+            assertThat(((Reply.Keys) tables.execute(new Request.Find(Map.of(key, "key")))).tokens())
                     .containsEntry(key, 1L);
             assertThat(tables.execute(take(dead, incarnation, key, 1, 2))).isEqualTo(new Reply.Keys(Map.of()));
             assertThat(tables.execute(take(next, incarnation, key, 1, 2))).isEqualTo(new Reply.Keys(Map.of(key, 2L)));
@@ -121,8 +127,65 @@ final class TablesTest {
             String run = enter(tables);
             String key = key(tables);
 
-            assertThat(tables.execute(new Request.Beat(run, "another", 0))).isEqualTo(new Reply.Rows(0));
+            assertThat(tables.execute(new Request.Beat(run, "another", 0, 0))).isEqualTo(new Reply.Rows(0));
             assertThat(tables.execute(take(run, "another", key, 0, 1))).isEqualTo(new Reply.Keys(Map.of()));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("urls")
+    void a_row_from_an_older_copy_of_the_table_changes_nothing(String url) throws Exception {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Tables tables = open(connection);
+            String incarnation = incarnation(tables);
+            String run = enter(tables);
+            Map<String, Tokens> key = Map.of(key(tables), new Tokens(0, 1));
+
+            assertThat(tables.execute(new Request.Beat(run, incarnation, 1, 0))).isEqualTo(new Reply.Rows(0));
+            assertThat(tables.execute(new Request.Take(run, incarnation, 1, key)))
+                    .isEqualTo(new Reply.Keys(Map.of()));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("urls")
+    void a_take_of_many_keys_tells_which_of_them_it_got(String url) throws Exception {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Tables tables = open(connection);
+            String incarnation = incarnation(tables);
+            String run = enter(tables);
+            Map<String, String> names = new TreeMap<>();
+            Map<String, Tokens> keys = new TreeMap<>();
+            Map<String, Long> expected = new TreeMap<>();
+            for (int i = 0; i < 500; i++) {
+                String key = run + i;
+                names.put(key, "key " + i);
+                keys.put(key, new Tokens(i % 2, Long.MAX_VALUE - i)); // every second token is outdated
+                if (i % 2 == 0) {
+                    expected.put(key, Long.MAX_VALUE - i);
+                }
+            }
+            tables.execute(new Request.Find(names));
+
+            assertThat(tables.execute(new Request.Take(run, incarnation, 0, keys)))
+                    .isEqualTo(new Reply.Keys(expected));
+            assertThat(tables.execute(new Request.Release(run, expected))).isEqualTo(new Reply.Rows(250));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("urls")
+    void a_text_stays_text(String url) throws Exception {
+        String text = "it's \\' ? $1 {fn now()} -- from highlander_key; /*";
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Tables tables = open(connection);
+            incarnation(tables);
+            String id = UUID.randomUUID().toString();
+            tables.execute(new Request.Keep(1, id, "earlier"));
+            tables.execute(new Request.Keep(2, id, text));
+
+            assertThat(((Reply.Notes) tables.execute(new Request.Recall())).texts())
+                    .containsEntry(id, text);
         }
     }
 

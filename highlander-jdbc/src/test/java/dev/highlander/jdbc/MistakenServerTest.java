@@ -1,0 +1,109 @@
+package dev.highlander.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.embedded.MySqlServer;
+import dev.highlander.embedded.MySqlServer.Make;
+import dev.highlander.lock.Condition;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import java.util.logging.Logger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Servers and errors that are not what they seem. H2 stands in for Oracle and SQL Server, with the views of their manuals. */
+final class MistakenServerTest {
+    @Test
+    void oracle_is_asked_for_columns_that_it_has_and_is_called_untested() throws Exception {
+        String url = "jdbc:h2:mem:oracle;MODE=Oracle;DB_CLOSE_DELAY=-1";
+        Administrator.execute(
+                url,
+                "create table v$database as select 11 resetlogs_change#, 13 activation#, 'PRIMARY' database_role",
+                "create table gv$instance as select sysdate startup_time");
+        List<String> log = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("dev.highlander.jdbc");
+        logger.setFilter(line -> log.add(List.of(line.getParameters()).toString()));
+        try (JdbcLocks locks = JdbcLocks.connect(StandIn.of(url, "Oracle", UnaryOperator.identity()))) {
+            Claimed one = new Claimed(locks, "one");
+            new Claimed(locks, "two").end();
+            one.end();
+        } finally {
+            logger.setFilter(null);
+        }
+
+        assertThat(log)
+                .filteredOn(line -> line.contains("not tested on Oracle"))
+                .hasSize(1);
+    }
+
+    @Test
+    void a_server_that_does_not_know_its_start_is_refused() throws Exception {
+        String url = "jdbc:h2:mem:azure;MODE=MSSQLServer;DB_CLOSE_DELAY=-1";
+        Administrator.execute(url, "create schema sys", "create table sys.databases (name varchar, create_date date)");
+        DataSource azure = StandIn.of(
+                url,
+                "Microsoft SQL Server",
+                text -> text.replace("@@servername", "'db'").replace(", 126", ""));
+
+        assertThat(firstProblem(azure)).isEqualTo("REFUSED NO_IDENTITY");
+    }
+
+    @Test
+    @Tag("thorough")
+    void mariadb_behind_a_proxy_that_greets_as_mysql_keeps_keys() throws Exception {
+        Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
+        try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {
+            DataSource proxy = StandIn.of(Nodes.settled(server.url()), "MySQL", UnaryOperator.identity());
+            try (JdbcLocks locks = JdbcLocks.connect(proxy)) {
+                Claimed relay = new Claimed(locks, "relay");
+
+                assertThat(relay.await().token()).isPositive();
+                relay.end();
+            }
+        }
+    }
+
+    @Test
+    void an_unchecked_exception_of_a_data_source_is_reported() {
+        assertThat(firstProblem(StandIn.throwing(new IllegalStateException("No tenant is chosen"))))
+                .isEqualTo("CONNECTING DATABASE_ERROR");
+        assertThat(firstProblem(StandIn.throwing(new RuntimeException(new SQLException("Wrong password", "28000")))))
+                .isEqualTo("REFUSED AUTHENTICATION");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MySQL's max_user_connections, 42000, 1226, CONNECTING TOO_MANY_CONNECTIONS",
+        "MySQL's unknown database, 42000, 1049, CONNECTING NO_DATABASE",
+        "MySQL's access to the database, 42000, 1044, REFUSED AUTHENTICATION",
+        "MySQL's missing grant, 42000, 1142, REFUSED STATEMENT_REFUSED",
+        "Azure's unavailable database, S0001, 40613, CONNECTING UNREACHABLE",
+        "the same with X/Open states, 42000, 40613, CONNECTING UNREACHABLE",
+        "SQL Server's full log, S0002, 9002, CONNECTING DATABASE_ERROR",
+        "SQL Server's log-in, S0001, 18456, REFUSED AUTHENTICATION",
+        "SQL Server's missing grant, S0005, 229, REFUSED STATEMENT_REFUSED",
+        "SQL Server's secondary, S0002, 3906, REFUSED READ_ONLY",
+        "Oracle's log-in, 72000, 1017, REFUSED AUTHENTICATION",
+        "Oracle's missing table, 42000, 942, REFUSED STATEMENT_REFUSED",
+        "Postgres's full disk, 53100, 0, CONNECTING DATABASE_ERROR",
+        "Postgres's shutdown, 57P03, 0, CONNECTING UNREACHABLE"
+    })
+    void each_error_has_its_own_condition(String what, String state, int number, String condition) {
+        assertThat(firstProblem(StandIn.throwing(new SQLException(what, state, number))))
+                .isEqualTo(condition);
+    }
+
+    private static String firstProblem(DataSource source) {
+        try (JdbcLocks locks = JdbcLocks.connect(source)) {
+            Condition condition =
+                    Nodes.awaitCondition(locks, now -> now.problem().isPresent());
+            return condition.phase() + " " + condition.problem().orElseThrow().code();
+        }
+    }
+}

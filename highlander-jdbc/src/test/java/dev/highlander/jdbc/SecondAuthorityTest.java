@@ -1,0 +1,131 @@
+package dev.highlander.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Namespace;
+import java.sql.Connection;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes of one database keep their keys in different places, and each would run a copy. */
+@Execution(ExecutionMode.CONCURRENT)
+final class SecondAuthorityTest {
+    private final PostgresServer server = PostgresServer.shared(18);
+    private final String url = server.url(server.newDatabase());
+    private final String green = url + "&currentSchema=green";
+
+    @Test
+    void a_second_set_of_tables_is_refused() throws Exception {
+        Administrator.execute(Nodes.settled(url), "create schema green");
+        try (JdbcLocks locks = JdbcLocks.connect(green)) {
+            Condition refusal = Nodes.awaitProblem(locks, "TABLES_ELSEWHERE");
+
+            assertThat(refusal.phase()).isEqualTo(Phase.REFUSED);
+            assertThat(refusal.problem().orElseThrow().what()).contains("schema public");
+            assertThat(Administrator.number(url, "select count(*) from pg_tables where schemaname = 'green'"))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void a_named_schema_leads_to_its_tables() throws Exception {
+        Administrator.execute(Nodes.settled(url), "create schema green");
+        try (JdbcLocks locks = JdbcLocks.builder().url(green).schema("public").connect()) {
+            Claimed relay = new Claimed(locks, "relay");
+            relay.await();
+
+            assertThat(new JdbcDirectory(green, "public").glance(Namespace.DEFAULT))
+                    .extracting(JdbcDirectory.Held::key)
+                    .containsExactly(Key.of("relay"));
+            relay.end();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"green", "Odd \"name\" $1 ?"})
+    void a_named_schema_gets_a_set_of_its_own(String schema) throws Exception {
+        String h2 = "jdbc:h2:mem:" + schema.length() + "schemas;DB_CLOSE_DELAY=-1";
+        String name = schema.equals("green") ? schema : '"' + schema.replace("\"", "\"\"") + '"';
+        for (String each : new String[] {url, h2}) {
+            Administrator.execute(Nodes.settled(each), "create schema " + name);
+            try (JdbcLocks locks = JdbcLocks.builder().url(each).schema(schema).connect()) {
+                Nodes.awaitCondition(locks, Condition::isReached);
+
+                assertThat(Administrator.number(each, "select count(*) from " + name + ".highlander_node"))
+                        .isOne();
+            }
+        }
+    }
+
+    @Test
+    void two_sets_that_exist_go_on_working_except_for_a_key_that_the_other_one_holds() throws Exception {
+        createBothSets();
+        try (JdbcLocks one = JdbcLocks.connect(url);
+                JdbcLocks two = JdbcLocks.connect(green)) {
+            Claimed holder = new Claimed(one, "relay");
+            holder.await();
+            new Claimed(two, "reports").end();
+            assertThat(Nodes.awaitProblem(two, "TWO_AUTHORITIES").phase()).isEqualTo(Phase.READY);
+
+            Claimed second = new Claimed(two, "relay");
+
+            Nodes.awaitProblem(two, "HELD_ELSEWHERE");
+            assertThat(second.isStartable()).isFalse();
+            holder.end();
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_dead_holder_in_the_other_set_blocks_nothing_for_good() throws Exception {
+        createBothSets();
+        String id = KeyId.of(Key.of("relay"), Namespace.DEFAULT);
+        Administrator.execute(
+                url,
+                "insert into highlander_node values ('dead', 7, 0, 1000, 'dead')",
+                "insert into highlander_key values ('" + id + "', 'dead', 1, 'relay')");
+        try (JdbcLocks locks = JdbcLocks.builder()
+                .url(green)
+                .lease(Lease.of(Duration.ofSeconds(8)))
+                .connect()) {
+            Claimed relay = new Claimed(locks, "relay");
+
+            assertThat(relay.await().token()).isPositive();
+            relay.end();
+        }
+    }
+
+    private void createBothSets() throws Exception {
+        Administrator.execute(Nodes.settled(url), "create schema green");
+        Administrator.execute(green, JdbcSchema.sql("postgres"));
+        Nodes.settled(green);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"relay", "#-42", "#-1:2"})
+    void a_key_whose_advisory_lock_is_held_is_not_taken(String text) throws Exception {
+        Key key = Key.parse(text);
+        String lock = key instanceof Key.Named named
+                ? String.valueOf(named.hash(Namespace.DEFAULT))
+                : text.substring(1).replace(':', ',');
+        try (Connection holder = Administrator.leaveUnfinished(url, "select pg_advisory_lock(" + lock + ")");
+                JdbcLocks locks = JdbcLocks.connect(Nodes.settled(url))) {
+            Claimed second = new Claimed(locks, text);
+
+            Nodes.awaitProblem(locks, "HELD_ELSEWHERE");
+            new Claimed(locks, "reports").end();
+            assertThat(second.isStartable()).isFalse();
+            assertThat(holder.isValid(0)).isTrue();
+        }
+    }
+}

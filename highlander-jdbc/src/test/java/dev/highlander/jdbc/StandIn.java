@@ -1,0 +1,57 @@
+package dev.highlander.jdbc;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.DriverManager;
+import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
+
+/** A database that gives the name of another product. */
+final class StandIn {
+    private StandIn() {}
+
+    /** {@code translate} gets each prepared statement. */
+    static DataSource of(String url, String product, UnaryOperator<String> translate) {
+        return proxy(
+                DataSource.class,
+                (self, method, arguments) -> method.getName().equals("getConnection")
+                        ? named(DriverManager.getConnection(url), product, translate)
+                        : false);
+    }
+
+    static DataSource throwing(Exception failure) {
+        return proxy(DataSource.class, (self, method, arguments) -> {
+            throw failure;
+        });
+    }
+
+    private static Connection named(Connection real, String product, UnaryOperator<String> translate) {
+        DatabaseMetaData data = proxy(DatabaseMetaData.class, (self, method, arguments) -> switch (method.getName()) {
+            case "getDatabaseProductName" -> product;
+            case "getDatabaseProductVersion" -> "5.5.30";
+            default -> call(real.getMetaData(), method, arguments);
+        });
+        return proxy(Connection.class, (self, method, arguments) -> {
+            if (method.getName().equals("prepareStatement")) {
+                arguments[0] = translate.apply((String) arguments[0]);
+            }
+            return method.getName().equals("getMetaData") ? data : call(real, method, arguments);
+        });
+    }
+
+    private static Object call(Object on, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(on, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(StandIn.class.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}

@@ -1,0 +1,87 @@
+package dev.highlander.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.embedded.MySqlServer;
+import dev.highlander.embedded.MySqlServer.Make;
+import dev.highlander.embedded.Ports;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.lock.Condition.Phase;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A replica accepts this user's writes, which its primary never sees. */
+@Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
+final class WritableReplicaTest {
+    @ParameterizedTest
+    @EnumSource
+    void a_server_that_becomes_a_replica_loses_its_keys_until_it_is_promoted(Make make) throws Exception {
+        Assumptions.assumeTrue(make.isInstalled(), make.missing());
+        int source = Ports.take();
+        try (MySqlServer server = MySqlServer.start(make);
+                JdbcLocks locks = JdbcLocks.connect(Nodes.settled(server.url()))) {
+            Claimed holder = new Claimed(locks, "relay");
+            holder.await();
+
+            Administrator.execute(
+                    server.url(),
+                    make == Make.MYSQL
+                            ? "change replication source to source_host = '127.0.0.1', source_user = 'root', source_port = "
+                                    + source
+                            : "change master to master_host = '127.0.0.1', master_port = " + source,
+                    "start replica");
+            holder.awaitLoss();
+            holder.end();
+            assertThat(Nodes.awaitProblem(locks, "READ_ONLY")
+                            .problem()
+                            .orElseThrow()
+                            .what())
+                    .contains("is a replica");
+
+            Administrator.execute(server.url(), "stop replica", "reset replica all");
+            new Claimed(locks, "relay").end();
+        }
+    }
+
+    @Test
+    void a_read_only_server_is_refused_although_root_may_write_there() throws Exception {
+        Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
+        try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {
+            Administrator.execute(server.url(), "set global read_only = 1");
+            assertRefused(server.url());
+        }
+    }
+
+    @Test
+    void the_target_of_logical_replication_is_refused() throws Exception {
+        try (PostgresServer server = PostgresServer.builder()
+                .major(18)
+                .setting("wal_level", "logical")
+                .start()) {
+            String source = server.newDatabase();
+            String target = server.url(server.newDatabase());
+            Administrator.execute(
+                    Nodes.settled(server.url(source)),
+                    "create publication everything for all tables",
+                    "select pg_create_logical_replication_slot('copy', 'pgoutput')");
+            Administrator.execute(
+                    Nodes.settled(target),
+                    "create subscription copy connection '" + server.libpqUrl(source)
+                            + "' publication everything with (create_slot = false, copy_data = false)");
+
+            assertRefused(target);
+        }
+    }
+
+    private static void assertRefused(String url) {
+        try (JdbcLocks locks = JdbcLocks.connect(url)) {
+            assertThat(Nodes.awaitProblem(locks, "READ_ONLY").phase()).isEqualTo(Phase.REFUSED);
+        }
+    }
+}
