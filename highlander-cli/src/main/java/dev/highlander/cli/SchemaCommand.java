@@ -77,7 +77,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             paramLabel = "NAME",
             order = 5,
             description =
-                    "Print the tables of --jdbc for this database: mysql, mariadb, postgres, sqlserver, oracle or h2.")
+                    "Print the tables of --jdbc for this database: mysql, mariadb, postgres or h2, or the untested sqlserver or oracle.")
     private @Nullable String database;
 
     @Option(

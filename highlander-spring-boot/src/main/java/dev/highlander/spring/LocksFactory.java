@@ -186,7 +186,10 @@ final class LocksFactory {
             throw Problems.missingTables();
         }
         Object unused = beans.getBean(InitializedDatabase.BEAN);
-        return TablesService.open(source, lease().orElse(Lease.DEFAULT), namespace(), node());
+        Optional<String> schema = Optional.ofNullable(environment.getProperty("highlander.jdbc.schema"))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty());
+        return TablesService.open(source, schema, lease().orElse(Lease.DEFAULT), namespace(), node());
     }
 
     /** By the data source itself, whose log-in may change while the application runs. */

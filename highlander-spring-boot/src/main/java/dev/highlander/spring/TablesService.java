@@ -6,6 +6,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Locks in tables of a SQL database; apart, so that nothing of them is loaded where they are absent. */
@@ -17,12 +18,12 @@ final class TablesService {
         return JdbcSchema.databases().contains(server.kind()) && !server.kind().equals("hsqldb");
     }
 
-    static Locks open(DataSource source, Lease lease, Namespace namespace, Node node) {
-        return JdbcLocks.builder()
+    static Locks open(DataSource source, Optional<String> schema, Lease lease, Namespace namespace, Node node) {
+        JdbcLocks.Builder builder = JdbcLocks.builder()
                 .dataSource(source)
                 .lease(lease)
                 .namespace(namespace)
-                .node(node)
-                .connect();
+                .node(node);
+        return schema.map(builder::schema).orElse(builder).connect();
     }
 }

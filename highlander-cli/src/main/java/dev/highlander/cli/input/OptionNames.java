@@ -30,6 +30,7 @@ public final class OptionNames {
             "insecure",
             "interval",
             "jdbc",
+            "jdbc-schema",
             "json",
             "key",
             "lease",

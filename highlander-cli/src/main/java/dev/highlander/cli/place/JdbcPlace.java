@@ -12,20 +12,30 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tables of a SQL database.
  *
  * @param url where it is
+ * @param schema the schema of the tables, or null where the connection decides
  * @param drivers the folder that has its driver
  * @param notReplicated whether somebody has promised that of its server
  * @param directory reads them, and remembers the last reading
  */
-record JdbcPlace(Namespace namespace, String url, Path drivers, boolean notReplicated, JdbcDirectory directory)
+record JdbcPlace(
+        Namespace namespace,
+        String url,
+        @Nullable String schema,
+        Path drivers,
+        boolean notReplicated,
+        JdbcDirectory directory)
         implements Place {
     /**
      * A parameter anywhere, {@code user:password@} after the slashes, or Oracle's {@code user/password@}. With SQL
@@ -34,6 +44,11 @@ record JdbcPlace(Namespace namespace, String url, Path drivers, boolean notRepli
     private static final Pattern PASSWORD = Pattern.compile(
             "(password\\d?|pwd|secret|token)\\s*=\\s*[^\\s&;,)]|//[^/@?]*:(?!\\d*;\\w+=)[^/@?]+@|^jdbc:oracle:[^/@]*/[^@]+@",
             Pattern.CASE_INSENSITIVE);
+
+    /** H2 and HSQLDB in this process. Other URLs of theirs name a server. */
+    private static final Pattern IN_MEMORY = Pattern.compile("jdbc:(h2|hsqldb):mem[A-Za-z]*:");
+
+    private static final Pattern IN_A_FILE = Pattern.compile("jdbc:h2:(?!tcp:|ssl:)");
 
     /** Tables may allow only short leases. */
     private static final Lease VISIT = Lease.of(Duration.ofSeconds(2));
@@ -50,7 +65,24 @@ record JdbcPlace(Namespace namespace, String url, Path drivers, boolean notRepli
         JdbcDrivers.find(url, drivers);
         JdbcLocks.Builder builder =
                 JdbcLocks.builder().url(url).namespace(namespace).node(node).lease(lease);
+        if (schema != null) {
+            builder.schema(schema);
+        }
+        privacy().ifPresent(warning -> System.getLogger("dev.highlander.cli").log(Level.WARNING, "{0}", warning));
         return (notReplicated ? builder.notReplicated() : builder).connect();
+    }
+
+    /** A warning if other nodes can't see this database. */
+    Optional<String> privacy() {
+        if (IN_MEMORY.matcher(url).lookingAt()) {
+            return Optional.of(
+                    "The database " + directory + " is in the memory of this process, so each process runs its"
+                            + " own copy. Give --jdbc the URL of a server that all nodes reach, or use --local.");
+        }
+        return IN_A_FILE.matcher(url).lookingAt()
+                ? Optional.of("The database " + directory + " is a file of this machine, so each machine runs its own"
+                        + " copy. Give --jdbc the URL of a server that all nodes reach, or use --local.")
+                : Optional.empty();
     }
 
     @Override

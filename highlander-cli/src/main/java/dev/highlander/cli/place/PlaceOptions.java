@@ -42,7 +42,7 @@ public final class PlaceOptions implements Settings.Aware {
 
     /** Only Postgres has a history. These options are refused there, with the reason. */
     public static final Set<String> WITHOUT_HISTORY = Stream.concat(
-                    Stream.of("local", "directory", "cluster", "jdbc", "drivers", "not-replicated"),
+                    Stream.of("local", "directory", "cluster", "jdbc", "jdbc-schema", "drivers", "not-replicated"),
                     ClusterOptions.ABOUT_IT.stream())
             .collect(Collectors.toUnmodifiableSet());
 
@@ -76,6 +76,13 @@ public final class PlaceOptions implements Settings.Aware {
             order = 12,
             description = "Keep keys in tables of this SQL database: jdbc:mysql://host/database, say.")
     private @Nullable String jdbc;
+
+    @Option(
+            names = "--jdbc-schema",
+            paramLabel = "NAME",
+            order = 12,
+            description = "With --jdbc: the schema of the tables. Default: where the connection finds them.")
+    private @Nullable String jdbcSchema;
 
     @Option(
             names = "--drivers",
@@ -262,13 +269,21 @@ public final class PlaceOptions implements Settings.Aware {
         return new PostgresPlace(namespace, complete, how.ledger(), guard);
     }
 
+    private JdbcDirectory jdbcDirectory(String url) {
+        try {
+            return jdbcSchema == null ? new JdbcDirectory(url) : new JdbcDirectory(url, jdbcSchema);
+        } catch (IllegalArgumentException e) {
+            throw FailedException.usage("Invalid value of " + settings.shown("jdbc-schema") + ": " + e.getMessage());
+        }
+    }
+
     private Place jdbcPlace(String url) {
         if (!url.startsWith("jdbc:")) {
             throw FailedException.usage(
                     "Invalid value of " + settings.shown("jdbc") + ": Write a URL such as jdbc:mysql://host/database.");
         }
         Path folder = drivers == null ? JdbcDrivers.USUAL_FOLDER : drivers;
-        JdbcPlace place = new JdbcPlace(namespace, url, folder, notReplicated, new JdbcDirectory(url));
+        JdbcPlace place = new JdbcPlace(namespace, url, jdbcSchema, folder, notReplicated, jdbcDirectory(url));
         if (place.hasPassword()) {
             refuseVisible("jdbc", "HIGHLANDER_JDBC or into a file that --config names");
         }
@@ -306,7 +321,7 @@ public final class PlaceOptions implements Settings.Aware {
 
     /** What is on the command line counts, or is refused; a file may be for several commands. */
     public void refuseUnrelated() {
-        for (String option : isJdbc() ? List.<String>of() : List.of("drivers", "not-replicated")) {
+        for (String option : isJdbc() ? List.<String>of() : List.of("jdbc-schema", "drivers", "not-replicated")) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {
                 throw FailedException.usage(settings.shown(option)
                         + " is about the database of --jdbc, but --jdbc is not given. Give both or neither.");
