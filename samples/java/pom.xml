@@ -22,6 +22,11 @@
 
   <build>
     <plugins>
+      <!-- The default of Maven 3.8 is too old for Java 17. -->
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+      </plugin>
       <!-- mvn compile exec:java -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
