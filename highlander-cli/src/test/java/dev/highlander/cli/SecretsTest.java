@@ -166,6 +166,16 @@ class SecretsTest {
     }
 
     @Test
+    void a_list_of_revoked_certificates_that_is_not_read_gets_a_warning(@TempDir Path home) throws Exception {
+        Path revoked = Files.createDirectory(home.resolve(".postgresql")).resolve("root.crl");
+        Files.createFile(revoked);
+        Wrapper run = run(Map.of("HOME", home.toString(), "PGSSLMODE", "verify-ca", "DATABASE_URL", open));
+
+        assertThat(run.await()).as("the server has no TLS").isEqualTo(78);
+        assertThat(run.err().get(0)).startsWith("highlander: The Java driver does not read " + revoked);
+    }
+
+    @Test
     void a_configuration_file_may_have_the_password() throws Exception {
         assertUnseen(run(
                 Map.of("HIGHLANDER_CONFIG", file("postgres=" + url, "rw-------").toString()), "-vv"));

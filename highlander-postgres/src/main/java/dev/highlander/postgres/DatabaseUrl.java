@@ -107,8 +107,8 @@ public final class DatabaseUrl {
                         : ""));
     }
 
-    /** The files for encryption that libpq would use and the driver does not. */
-    List<Problem> warnings() {
+    /** A warning for each file of certificates that {@code psql} would use and the driver does not. Highlander logs them too. */
+    public List<Problem> warnings() {
         return warnings;
     }
 

@@ -265,6 +265,7 @@ public final class PlaceOptions implements Settings.Aware {
                     "postgres",
                     "DATABASE_URL or into a file that --config names, or the password into ~/.pgpass or PGPASSWORD");
         }
+        url.warnings().forEach(warning -> settings.warn(warning.what() + " " + warning.remedy()));
         DatabaseUrl complete = Passwords.complete(url, environment, settings::warn);
         return new PostgresPlace(namespace, complete, how.ledger(), guard);
     }
