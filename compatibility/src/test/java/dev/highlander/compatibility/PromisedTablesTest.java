@@ -67,7 +67,7 @@ class PromisedTablesTest {
 
     @Test
     void earlier_nodes_read_the_rows_of_this_version() throws Exception {
-        List<String> lines = new ArrayList<>();
+        SortedSet<String> lines = new TreeSet<>();
         try (Database database = withTables();
                 JdbcLocks locks = connect(database);
                 Hints hints = new Hints(locks)) {
