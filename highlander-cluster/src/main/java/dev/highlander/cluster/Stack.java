@@ -13,6 +13,7 @@ import org.jgroups.protocols.FRAG2;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
+import org.jgroups.protocols.TP;
 import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.pbcast.GMS;
@@ -81,6 +82,7 @@ final class Stack {
         for (Protocol each : all) {
             each.enableStats(false); // Nobody reads them, and they delay the start and each change of the view.
         }
+        ChannelThreads.giveTo((TP) all.get(0));
         JChannel channel = new Channel(all);
         channel.setName(node);
         return channel;

@@ -30,6 +30,7 @@ import java.text.Normalizer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
@@ -48,6 +49,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -844,6 +846,30 @@ public abstract class LocksContract {
 
         claim.withdraw();
         claim(locks, key("harmless")).awaitStartable();
+    }
+
+    /**
+     * A process whose {@code main} has failed must end, and not stay to run singletons. The threads of a service are found by
+     * their group, which they take from the thread that opens it.
+     */
+    @Test
+    void no_thread_of_a_service_keeps_the_process_alive() throws Exception {
+        Locks earlier = open("earlier"); // starts what the subclass needs once, such as a server
+        awaitReady(earlier);
+        ThreadGroup group = new ThreadGroup("contract-" + run);
+        FutureTask<Hold> using =
+                new FutureTask<>(() -> claim(open("a"), key("daemons")).awaitStartable());
+        Thread main = new Thread(group, using, "main of " + run);
+        main.setDaemon(false);
+        main.start();
+        main.join();
+        assertThat(using.get()).isNotNull();
+
+        Thread[] threads = new Thread[2 * group.activeCount() + 16];
+        assertThat(Arrays.copyOf(threads, group.enumerate(threads)))
+                .as("threads that are not daemons")
+                .filteredOn(thread -> !thread.isDaemon())
+                .isEmpty();
     }
 
     @Test
