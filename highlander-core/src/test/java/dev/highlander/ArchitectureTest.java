@@ -4,17 +4,22 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.time.Clock;
 import java.time.Instant;
@@ -43,8 +48,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(LOCK, LOCK_KIT)
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(SUPERVISOR, TOP)
+                .dependOnClassesThat(resideInAnyPackage(SUPERVISOR, TOP).and(not(equivalentTo(CheckReturnValue.class))))
                 .check(CORE);
     }
 
@@ -125,6 +129,24 @@ class ArchitectureTest {
                 .resideOutsideOfPackage(THREAD)
                 .should()
                 .callConstructorWhere(target(owner(assignableTo(Thread.class))))
+                .check(CORE);
+    }
+
+    @Test
+    void a_method_that_returns_a_changed_copy_says_so_to_checkers() {
+        methods()
+                .that(describe(
+                        "return their own class",
+                        (JavaMethod method) -> method.getRawReturnType().equals(method.getOwner())))
+                .and()
+                .arePublic()
+                .and()
+                .areNotStatic()
+                .and()
+                .areDeclaredInClassesThat()
+                .areNotInterfaces()
+                .should()
+                .beAnnotatedWith(CheckReturnValue.class)
                 .check(CORE);
     }
 

@@ -6,6 +6,7 @@ import dev.highlander.lock.kit.Closing;
 import dev.highlander.lock.kit.Conditions;
 import dev.highlander.lock.kit.NoteBoard;
 import dev.highlander.lock.kit.ServiceHold;
+import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -135,12 +138,21 @@ public final class LocalLocks implements Locks {
         return new Builder(null, Namespace.DEFAULT, null, Time.system());
     }
 
-    /** Options; immutable, each method gives another builder. */
+    /**
+     * Options. Unlike the builders of other lock services, this one does not change: each method returns a changed copy. {@link
+     * #open} warns of a copy that was discarded.
+     */
     public static final class Builder {
         private final @Nullable Path directory;
         private final Namespace namespace;
         private final @Nullable Node node;
         private final Time time;
+        /** The latest copy of this builder for each setting. */
+        private final Map<String, Builder> copies = new ConcurrentHashMap<>();
+
+        private @Nullable Builder original;
+        private String changedSetting = "";
+        private volatile boolean used;
 
         private Builder(@Nullable Path directory, Namespace namespace, @Nullable Node node, Time time) {
             this.directory = directory;
@@ -150,23 +162,53 @@ public final class LocalLocks implements Locks {
         }
 
         /** Sets the directory of the lock files; see {@link LocalLocks#open(Path)}. */
+        @CheckReturnValue
         public Builder directory(Path where) {
-            return new Builder(Objects.requireNonNull(where, "directory"), namespace, node, time);
+            return copy("directory", new Builder(Objects.requireNonNull(where, "directory"), namespace, node, time));
         }
 
         /** Keeps the keys of applications apart. The default is {@link Namespace#DEFAULT}. */
+        @CheckReturnValue
         public Builder namespace(Namespace which) {
-            return new Builder(directory, Objects.requireNonNull(which, "namespace"), node, time);
+            return copy("namespace", new Builder(directory, Objects.requireNonNull(which, "namespace"), node, time));
         }
 
         /** Sets the name of this process. The default is {@link Node#here()}. */
+        @CheckReturnValue
         public Builder node(Node who) {
-            return new Builder(directory, namespace, Objects.requireNonNull(who, "node"), time);
+            return copy("node", new Builder(directory, namespace, Objects.requireNonNull(who, "node"), time));
         }
 
         /** Sets the clocks and threads. The default is {@link Time#system()}. */
+        @CheckReturnValue
         public Builder time(Time which) {
-            return new Builder(directory, namespace, node, Objects.requireNonNull(which, "time"));
+            return copy("time", new Builder(directory, namespace, node, Objects.requireNonNull(which, "time")));
+        }
+
+        private Builder copy(String setting, Builder copy) {
+            copy.original = this;
+            copy.changedSetting = setting;
+            copies.put(setting, copy);
+            return copy;
+        }
+
+        /** Only warns. If the setting took effect, an upgraded program would lock elsewhere than its older copy. */
+        private void warnOfDiscardedCopies(Path real) {
+            Set<String> setLater = new HashSet<>();
+            for (Builder each = this; each != null; each = each.original) {
+                each.used = true;
+                each.copies.forEach((setting, copy) -> {
+                    if (!copy.used && !setLater.contains(setting)) {
+                        LOG.log(
+                                Level.WARNING,
+                                "The result of LocalLocks.Builder." + setting
+                                        + "() was discarded, so these locks ignore that"
+                                        + " setting and use " + real + " with the namespace " + namespace.name()
+                                        + ". Continue with the builder that the method returns, in all processes at once.");
+                    }
+                });
+                setLater.add(each.changedSetting);
+            }
         }
 
         /**
@@ -177,6 +219,7 @@ public final class LocalLocks implements Locks {
         public LocalLocks open() {
             LookAlikes.refuse("namespace", namespace.name());
             Path real = directory == null ? LockDirectory.byDefault() : LockDirectory.given(directory);
+            warnOfDiscardedCopies(real);
             return new LocalLocks(real, namespace, node == null ? Node.here() : node, time).watched();
         }
     }

@@ -52,6 +52,7 @@ public final class Command implements Start {
     }
 
     /** With a variable added to the environment, which else is that of this process. */
+    @CheckReturnValue
     public Command environment(String name, String value) {
         Map<String, String> more = new HashMap<>(environment);
         more.put(name, value);
@@ -59,6 +60,7 @@ public final class Command implements Start {
     }
 
     /** Without these variables of this process, such as those with secrets of its own. */
+    @CheckReturnValue
     public Command withoutEnvironment(Set<String> names) {
         Set<String> fewer = new HashSet<>(without);
         fewer.addAll(names);
@@ -68,11 +70,13 @@ public final class Command implements Start {
     }
 
     /** In another working directory than this process. */
+    @CheckReturnValue
     public Command directory(Path where) {
         return new Command(words, environment, without, where, silent);
     }
 
     /** Without output and input, instead of with the streams of this process. */
+    @CheckReturnValue
     public Command silent() {
         return new Command(words, environment, without, directory, true);
     }

@@ -65,10 +65,12 @@ public record Exit(Kind kind, Optional<Throwable> cause, OptionalInt status) {
     }
 
     /** The same end, with an error that occurred during it. */
+    @CheckReturnValue
     public Exit because(Throwable why) {
         return new Exit(kind, Optional.of(why), status);
     }
 
+    @CheckReturnValue
     public Exit withStatus(int exitStatus) {
         return new Exit(kind, cause, OptionalInt.of(exitStatus));
     }

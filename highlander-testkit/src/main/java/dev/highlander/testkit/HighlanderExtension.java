@@ -2,6 +2,7 @@ package dev.highlander.testkit;
 
 import dev.highlander.Highlander;
 import dev.highlander.lock.Lease;
+import dev.highlander.supervisor.CheckReturnValue;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -78,16 +79,19 @@ public final class HighlanderExtension
          *
          * @throws IllegalArgumentException if it is out of {@linkplain Lease range}
          */
+        @CheckReturnValue
         public Builder lease(Duration length) {
             return new Builder(Optional.of(Lease.of(length)), automatic, patience);
         }
 
         /** As on one machine, where a hold never expires. */
+        @CheckReturnValue
         public Builder withoutLease() {
             return new Builder(Optional.empty(), automatic, patience);
         }
 
         /** Nothing is granted before the test calls {@link FakeLocks#grant}, and nothing confirmed by itself. */
+        @CheckReturnValue
         public Builder grantedByHand() {
             return new Builder(lease, false, patience);
         }
@@ -98,6 +102,7 @@ public final class HighlanderExtension
          *
          * @throws IllegalArgumentException if it is not positive
          */
+        @CheckReturnValue
         public Builder patience(Duration real) {
             if (real.isNegative() || real.isZero()) {
                 throw new IllegalArgumentException("A patience of " + real
