@@ -159,7 +159,7 @@ final class ClusterProtocol {
         texts.install(next);
         Registry previous = registry;
         registry = null;
-        forRegistry.clear();
+        forRegistry.removeIf(event -> !(event instanceof Heard heard && continuesSettle(heard.message())));
         if (next.coordinator().equals(self)) {
             long mayGrantAloneFrom = Math.max(now.at(), loneStart.endsAt());
             Registry made =
@@ -203,6 +203,8 @@ final class ClusterProtocol {
             if (early.size() < MOST_EARLY) {
                 early.add(heard);
             }
+        } else if (timing == Timing.VOID && continuesSettle(message)) {
+            forRegistry.add(heard);
         } else if (timing == Timing.CURRENT && view != null && view.members().contains(heard.from())) {
             if (message instanceof Report || message instanceof Change || message instanceof Ask) {
                 forRegistry.add(heard);
@@ -210,6 +212,11 @@ final class ClusterProtocol {
                 forMember.add(heard);
             }
         }
+    }
+
+    /** A report for a view that is over still shows that its member was in that view. See {@link Settle}. */
+    private boolean continuesSettle(ClusterMessage late) {
+        return late instanceof Report && settings.hasQuorum();
     }
 
     private static boolean isBetweenMembers(ClusterMessage message) {

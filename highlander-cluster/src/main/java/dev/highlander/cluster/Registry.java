@@ -60,14 +60,12 @@ final class Registry {
         private Who who;
         private final Set<ClusterKey> keys = new LinkedHashSet<>();
         private PossibleHolders possibleHolders = PossibleHolders.NONE;
-        private final long firstReportAt;
         private long lastReport;
         private long lastGrants;
         private long grantedAt;
 
-        Reporter(Who who, long firstReportAt) {
+        Reporter(Who who) {
             this.who = who;
-            this.firstReportAt = firstReportAt;
         }
     }
 
@@ -87,8 +85,7 @@ final class Registry {
     private final Set<ClusterKey> changed = new LinkedHashSet<>();
     private final List<Question> questions = new ArrayList<>();
     private final List<Action> actions = new ArrayList<>();
-    private Map<Peer, Long> holdersPreviouslyKnownSince = Map.of();
-    private Set<Peer> previousHolders = Set.of();
+    private final Settle settle;
     private boolean open;
 
     /** {@code mayGrantAloneFrom} is when a node that has met no other may grant itself keys. */
@@ -109,38 +106,18 @@ final class Registry {
         this.highest = highest;
         this.installedAt = installedAt;
         this.mayGrantAloneFrom = mayGrantAloneFrom;
+        this.settle = new Settle(rules, view.id());
     }
 
-    /**
-     * Continues the settle of the previous view, if this node kept that registry as well. Otherwise each node that joins or
-     * crashes would restart it.
-     *
-     * <p>A member that reports in two successive views was in no view between them. So it acknowledged nobody in the
-     * meantime whose holds this node does not know.
-     */
+    /** Continues the settle of the previous view, whose registry this node kept as well. */
     void continueSettleOf(Registry previous) {
-        if (rules.continuesSettle(previous.view.id(), view.id())) {
-            holdersPreviouslyKnownSince = previous.holdersKnownSince();
-            previousHolders = previous.occupants();
-        }
+        settle.continueFrom(previous.settle, previous.occupants());
     }
 
     private Set<Peer> occupants() {
         Set<Peer> all = new HashSet<>();
         entries.values().forEach(entry -> all.addAll(entry.occupants.keySet()));
         return all;
-    }
-
-    /** For each reporter, the time since which it has acknowledged only members whose holds this node knows. */
-    private Map<Peer, Long> holdersKnownSince() {
-        boolean restarts = rules.isHolderMissing(previousHolders, reporters.keySet());
-        Map<Peer, Long> steady = new HashMap<>();
-        reporters.forEach((peer, reporter) -> steady.put(
-                peer,
-                restarts
-                        ? reporter.firstReportAt
-                        : holdersPreviouslyKnownSince.getOrDefault(peer, reporter.firstReportAt)));
-        return steady;
     }
 
     void mayGrantAloneFrom(long later) {
@@ -171,7 +148,10 @@ final class Registry {
     }
 
     private void hear(Peer from, ClusterMessage message, Moment now) {
-        if (message instanceof Report report) {
+        if (message instanceof Report late && !late.view().equals(view.id())) {
+            settle.reportedLate(from, late, now.at());
+            decide(now);
+        } else if (message instanceof Report report) {
             report(from, report, now);
         } else if (message instanceof Change change) {
             change(from, change, now);
@@ -201,7 +181,8 @@ final class Registry {
             actions.add(new Send(from, new Refuses(view.id(), self)));
             return;
         }
-        Reporter reporter = reporters.computeIfAbsent(from, p -> new Reporter(who, now.at()));
+        Reporter reporter = reporters.computeIfAbsent(from, p -> new Reporter(who));
+        settle.reported(from, now.at());
         if (report.number() <= reporter.lastReport) {
             return; // A replayed report must not undo a later one.
         }
@@ -287,7 +268,8 @@ final class Registry {
             return NEVER;
         }
         if (settings.hasQuorum()) {
-            long quorateAt = rules.quorateAt(holdersKnownSince().values(), settings.quorum(), view.size(), installedAt);
+            long quorateAt =
+                    rules.quorateAt(settle.holdersKnownSince().values(), settings.quorum(), view.size(), installedAt);
             List<PossibleHolders> reported = reporters.values().stream()
                     .map(reporter -> reporter.possibleHolders)
                     .toList();

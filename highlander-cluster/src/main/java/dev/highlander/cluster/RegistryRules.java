@@ -61,6 +61,11 @@ class RegistryRules {
         return !reporters.containsAll(previousHolders);
     }
 
+    /** Rule 6: a member whose report comes after the end of its view counts as a holder of that view if it names a term. */
+    boolean isHolder(List<ReportedTerm> reportedLate) {
+        return !reportedLate.isEmpty();
+    }
+
     /** Rule 8: two holders with a quorum are a bug, and nobody knows which one is right. Both are stopped. */
     boolean letsOneOfTwoContinue(boolean hasQuorum) {
         return !hasQuorum;

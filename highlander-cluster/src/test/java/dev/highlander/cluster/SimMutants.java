@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Each mutant lacks one safety rule. The names begin with the number of the rule in {@code docs/spec}. */
 final class SimMutants {
-    /** The simulation rarely finds such a mutant. {@link ExplorationTest} does. */
+    /** The simulation rarely finds such a mutant. {@link ExplorationTest} or {@link TwoViewsInARowTest} does. */
     static final int ONLY_EXPLORED = 0;
 
     private static final Map<String, Mutant> ALL = new LinkedHashMap<>();
@@ -124,6 +124,12 @@ final class SimMutants {
             @Override
             boolean continuesSettle(ViewId previous, ViewId next) {
                 return true;
+            }
+        });
+        add("6: overlooks the terms in a late report", quorum, ONLY_EXPLORED, new RegistryRules() {
+            @Override
+            boolean isHolder(List<ReportedTerm> reportedLate) {
+                return false;
             }
         });
         add("7: obeys grants of an older view", quorum, 2000, new MemberRules() {
