@@ -71,6 +71,8 @@ final class Member {
     private long receivedGrants;
     /** When people have to hear that the coordinator does not answer. */
     private long answerBy;
+    /** When people have to hear that the registry of this view has not opened. */
+    private long openBy = NEVER;
 
     private long lastLeap;
 
@@ -92,6 +94,11 @@ final class Member {
             if (beatNow) {
                 beat(view, now);
             }
+        }
+        if (trouble.isPresent()
+                && !tooFewAnswer(now)
+                && trouble.get().equals(Problems.tooFewAnswer(settings.quorum()))) {
+            become(Optional.empty());
         }
         List<Action> all = List.copyOf(actions);
         actions.clear();
@@ -169,9 +176,20 @@ final class Member {
         if (answeredReport < lastReport && trouble.isEmpty() && now.at() >= answerBy) {
             become(Optional.of(Problems.noRegistry()));
         }
+        if (trouble.isEmpty() && tooFewAnswer(now)) {
+            become(Optional.of(Problems.tooFewAnswer(settings.quorum())));
+        }
         if (now.at() >= beatAt) {
             beatNow = true;
         }
+    }
+
+    /** Whether a view that is large enough has no quorum of reports, or the beats of a whole lease had none of acknowledgements. */
+    private boolean tooFewAnswer(Moment now) {
+        return now.at() >= openBy
+                || (beatAt != NEVER
+                        && rounds.size() * settings.lease().heartbeat()
+                                > settings.lease().nanos());
     }
 
     private void release(long hold, Moment now) {
@@ -217,6 +235,8 @@ final class Member {
         receivedGrants = 0;
         lastReport = 0;
         answeredReport = 0;
+        // One settle is the usual wait, and a slow member may report after another.
+        openBy = settings.hasQuorum() ? now.at() + 2 * settings.lease().settle() : NEVER;
         report(next, now);
         if (next.size() < settings.quorum()) {
             become(Optional.of(Problems.noQuorum(next.size(), settings.quorum())));
@@ -349,6 +369,7 @@ final class Member {
     }
 
     private void opened(ClusterView present) {
+        openBy = NEVER;
         if (settings.hasQuorum()) {
             holders.opened(present);
         }

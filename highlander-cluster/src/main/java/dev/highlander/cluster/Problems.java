@@ -23,6 +23,14 @@ final class Problems {
                 "Start more nodes, or find out why they do not see each other. This node keeps trying.");
     }
 
+    static Problem tooFewAnswer(int quorum) {
+        return new Problem(
+                NO_QUORUM,
+                "This node sees enough members, but fewer than " + quorum
+                        + " take part in grants, so it can't take a key.",
+                "Check that all nodes have the same lease and quorum, have open locks, and can reach each other.");
+    }
+
     static Problem tooManyMembers(int members, int quorum) {
         return new Problem(
                 "TOO_MANY_MEMBERS",

@@ -1,0 +1,54 @@
+package dev.highlander.cluster;
+
+import static dev.highlander.cluster.Cast.A;
+import static dev.highlander.cluster.Cast.B;
+import static dev.highlander.cluster.Cast.C;
+import static dev.highlander.cluster.Cast.KEY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.lock.Lease;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A node that saw a quorum was ready, even if too few of these members took part and it never got a key. */
+class ReadyButTakesNothingTest extends SteppedCluster {
+    @Test
+    void the_others_have_another_lease() {
+        start(A);
+        start(B, new ClusterSettings(Lease.of(Duration.ofSeconds(20)), 2, Cast.SECOND));
+        view(A, B);
+        claim(A, KEY);
+
+        pass(2 * SETTLE);
+
+        assertThat(events).isEmpty();
+        assertThat(problems).containsEntry(A, "NO_QUORUM").containsEntry(B, "LEASE_DIFFERS");
+    }
+
+    @Test
+    void nobody_acknowledges_its_beats() {
+        startAll();
+        pass(SETTLE);
+        loses = (from, to) -> to.equals(A);
+        claim(A, KEY);
+
+        pass(SETTLE);
+
+        assertThat(events).isEmpty();
+        assertThat(problems).containsEntry(A, "NO_QUORUM");
+        loses = (from, to) -> false;
+        pass(SETTLE);
+        assertThat(events).containsExactly("1 runs key");
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void a_healthy_cluster_has_no_problem_with_or_without_keys() {
+        startAll();
+        pass(5 * SETTLE);
+        assertThat(problems).isEmpty();
+        claim(C, KEY);
+        pass(5 * SETTLE);
+        assertThat(problems).isEmpty();
+    }
+}
