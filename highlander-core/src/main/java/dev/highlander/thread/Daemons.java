@@ -32,7 +32,6 @@ public final class Daemons {
                 ? java.security.AccessController.doPrivileged((PrivilegedAction<Thread>) () -> bare(name, work))
                 : bare(name, work);
         thread.setDaemon(true);
-        thread.setPriority(Thread.NORM_PRIORITY);
         thread.setContextClassLoader(loader);
         return thread;
     }
