@@ -1,120 +1,359 @@
 package dev.highlander.postgres;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import dev.highlander.Term;
 import dev.highlander.lock.Subscription;
-import dev.highlander.supervisor.StopReason;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import dev.highlander.postgres.DetachedCall.Work;
+import dev.highlander.thread.Daemons;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that is aborted when a term is over, unless it was closed before. */
-final class TermConnection implements InvocationHandler {
-    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+/**
+ * A connection that is <em>cut</em> when its term is over, unless it was closed before. A cut has these steps, and none waits long
+ * for the one before it:
+ *
+ * <ol>
+ *   <li>Further calls are refused.
+ *   <li>The statement is cancelled, because a server goes on with it when only the socket is closed.
+ *   <li>The connection is aborted.
+ *   <li>The child stops waiting for a {@link DetachedCall} that has survived all that.
+ * </ol>
+ */
+final class TermConnection {
+    static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
 
-    /** The interval of looks at the key while its child is being stopped for another reason. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final String ADVICE =
+            "The child can't end while it waits there, so use TermDataSource.ofPool(dataSource) unless"
+                    + " the connections are bound to a thread.";
 
-    /** For how long a connection may take to go back to its pool before it is taken for one that hangs. */
-    private static final long GIVING_BACK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** How often the term is checked. No stop hook runs when a child ends by itself, or loses its key during an orderly stop. */
+    private static final long LOOK_MILLIS = 50;
+
+    /** How long a cancel may take at most. It gets a tenth of the time for which the key was still certain. */
+    private static final long LONGEST_CANCEL_MILLIS = 1_000;
+
+    /** Lets a cancel begin even if no time is left: drivers refuse it after the abort. */
+    private static final long SHORTEST_CANCEL_MILLIS = 10;
+
+    /** How long a connection may take to go back to its pool before it is taken for one that hangs. */
+    private static final long GIVING_BACK_MILLIS = 100;
+
+    private static final ScheduledThreadPoolExecutor WATCH =
+            new ScheduledThreadPoolExecutor(1, work -> Daemons.shared("highlander-connections", work));
+
+    static {
+        WATCH.setRemoveOnCancelPolicy(true);
+        WATCH.setKeepAliveTime(60_000, MILLISECONDS);
+        WATCH.allowCoreThreadTimeOut(true);
+    }
 
     private enum State {
         OPEN,
         /** Its user gives it back, and that may need an answer from the server. */
         CLOSING,
+        CUT,
         /** It may be another user's by now. */
-        CLOSED
+        UNTIED
+    }
+
+    /** A call that may be waiting for the server. */
+    private static final class Call {
+        final Object target;
+        final String method;
+        final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+        Call(Object target, String method) {
+            this.target = target;
+            this.method = method;
+        }
     }
 
     private final Connection connection;
+    private final Connection proxy;
     private final Term term;
-    private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
-    private @Nullable Subscription hook;
+    private final boolean detached;
+    private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+    private final List<Subscription> watches = new CopyOnWriteArrayList<>();
 
-    private TermConnection(Connection connection, Term term) {
+    /** Completes when the server has ended the statement, or when the time for that is over. */
+    private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+
+    /** Completes when the child has waited long enough for the cancel and the abort. */
+    private final CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
+
+    /** Completes when the cut no longer touches the connection. */
+    private final CompletableFuture<Boolean> aborted = new CompletableFuture<>();
+
+    /** Changed under the lock of this object. */
+    private volatile State state = State.OPEN;
+
+    /** By the wall clock, which goes on while the machine is suspended. A step of it only changes how long a cancel is awaited. */
+    private volatile long certainUntilMillis;
+
+    private TermConnection(Connection connection, Term term, boolean detached) {
         this.connection = connection;
         this.term = term;
+        this.detached = detached;
+        this.proxy = JdbcProxy.of(this, connection);
     }
 
-    static Connection of(Connection connection, Term term) {
-        TermConnection tied = new TermConnection(connection, term);
-        Connection made = (Connection)
-                Proxy.newProxyInstance(TermConnection.class.getClassLoader(), new Class<?>[] {Connection.class}, tied);
-        tied.hook = term.onStop(tied::stopping);
-        return made;
+    /** {@code detached} tells whether calls may be made on another thread than their caller's. */
+    static TermConnection of(Connection connection, Term term, boolean detached) {
+        TermConnection tied = new TermConnection(connection, term, detached);
+        synchronized (tied) { // no cut before all watches are known
+            Future<?> looks = WATCH.scheduleWithFixedDelay(tied::look, LOOK_MILLIS, LOOK_MILLIS, MILLISECONDS);
+            tied.watches.add(() -> looks.cancel(false));
+            tied.watches.add(term.onStop(why -> tied.stopping()));
+        }
+        tied.look();
+        return tied;
     }
 
-    @Override
-    public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
-            throws Throwable {
+    Connection proxy() {
+        return proxy;
+    }
+
+    boolean isCut() {
+        return state == State.CUT;
+    }
+
+    boolean isTied() {
+        return state != State.UNTIED;
+    }
+
+    /** From now on, the end of the term leaves the connection alone. */
+    synchronized void untie() {
+        state = State.UNTIED;
+        watches.forEach(Subscription::close);
+    }
+
+    /** Makes a call that may wait for the server. */
+    Optional<Object> call(Object target, String method, Work<Optional<Object>> work) throws SQLException {
+        if (!isTied()) {
+            return work.run();
+        }
+        look();
+        return await(() -> {
+            Call call = begin(target, method);
+            try {
+                if (isCut()) { // after begin, so that a cut sees each call that gets past here
+                    throw ended(null);
+                }
+                return work.run();
+            } finally {
+                end(call);
+            }
+        });
+    }
+
+    void close() throws SQLException {
+        look();
+        Call closing = null;
+        synchronized (this) {
+            if (state == State.OPEN) {
+                state = State.CLOSING;
+                closing = begin(connection, "close");
+            }
+        }
+        if (closing != null) {
+            giveBack(closing);
+        } else if (!isTied()) {
+            connection.close();
+        } else if (isCut()) {
+            // Never on the child's thread: a pool may roll back here, or open a replacement.
+            var unused = aborted.thenCompose(done -> callsEnded()).thenRunAsync(this::discard, DetachedCall.THREADS);
+        }
+    }
+
+    private void giveBack(Call closing) throws SQLException {
+        await(() -> {
+            try {
+                connection.close();
+                return Optional.empty();
+            } finally {
+                untie();
+                end(closing);
+            }
+        });
+    }
+
+    private void discard() {
         try {
-            return switch (method.getName()) {
-                case "close" -> close();
-                case "equals" -> arguments != null && self == arguments[0];
-                case "hashCode" -> System.identityHashCode(self);
-                default -> method.invoke(connection, arguments);
-            };
-        } catch (InvocationTargetException e) {
-            throw e.getCause() == null ? e : e.getCause();
+            connection.createStatement().close();
+        } catch (SQLException | RuntimeException expected) {
+            // This failure tells HikariCP of the abort. Without it, the next user would get the dead connection.
         }
+        closeQuietly(connection);
     }
 
-    private @Nullable Object close() throws SQLException {
-        if (hook != null) {
-            hook.close();
-        }
-        state.compareAndSet(State.OPEN, State.CLOSING);
+    static void closeQuietly(Connection connection) {
         try {
             connection.close();
-        } finally {
-            state.set(State.CLOSED);
+        } catch (SQLException | RuntimeException e) {
+            LOG.log(Level.DEBUG, "Closing a connection of an ended term failed.", e);
         }
-        return null;
     }
 
-    private void stopping(StopReason why) {
-        if (why == StopReason.LOST || why == StopReason.CONFLICT) {
-            abort();
+    private Call begin(Object target, String method) {
+        Call call = new Call(target, method);
+        calls.add(call);
+        return call;
+    }
+
+    private void end(Call call) {
+        calls.remove(call);
+        call.ended.complete(true);
+    }
+
+    private CompletableFuture<?> callsEnded() {
+        return CompletableFuture.allOf(calls.stream().map(call -> call.ended).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private Optional<Object> await(Work<Optional<Object>> work) throws SQLException {
+        try {
+            return detached ? DetachedCall.run(work, this::giveUp, late -> {}) : work.run();
+        } catch (SQLException e) {
+            // A driver reports the cancel as a passing error, which invites a retry.
+            throw isCut() && !(e instanceof Ended) ? ended(e) : e;
+        }
+    }
+
+    private @Nullable SQLException giveUp() {
+        look();
+        return givenUp.isDone() ? ended(null) : null;
+    }
+
+    SQLException ended(@Nullable SQLException cause) {
+        return new Ended(term, cause);
+    }
+
+    private static final class Ended extends SQLNonTransientConnectionException {
+        private static final long serialVersionUID = 1;
+
+        Ended(Term term, @Nullable SQLException cause) {
+            super(
+                    "This connection is aborted, because the term of the key " + term.key()
+                            + " is over and another node may run its child. A statement or commit that was under way may"
+                            + " still take effect.",
+                    "08003",
+                    cause);
+        }
+    }
+
+    /** Holds back the child's interrupt while a statement is being cancelled, because the next term may begin when the child ends. */
+    private void stopping() {
+        look();
+        if (isCut() && !calls.isEmpty()) {
+            cancelled.join();
+        }
+    }
+
+    private void look() {
+        Duration remaining = term.remaining();
+        if (remaining.isZero() && !term.isHeld()) {
+            cut();
         } else {
-            // The child may finish its step, unless its key is lost meanwhile.
-            Thread watch = new Thread(this::awaitLoss, "highlander-connection " + term.key());
-            watch.setDaemon(true);
-            watch.start();
+            certainUntilMillis = System.currentTimeMillis() + remaining.toMillis();
         }
     }
 
-    private void awaitLoss() {
-        while (state.get() != State.CLOSED && term.isHeld()) {
-            LockSupport.parkNanos(this, LOOK_NANOS);
+    private synchronized void cut() {
+        if (state != State.OPEN && state != State.CLOSING) {
+            return;
         }
-        abort();
+        boolean closing = state == State.CLOSING;
+        state = State.CUT;
+        long patience = Math.min((certainUntilMillis - System.currentTimeMillis()) / 10, LONGEST_CANCEL_MILLIS);
+        if (patience <= 0) {
+            givenUp.complete(true);
+        }
+        var unused = givenUp.completeOnTimeout(true, patience + patience / 2, MILLISECONDS);
+        long beforeAbort = closing ? GIVING_BACK_MILLIS : Math.max(patience, SHORTEST_CANCEL_MILLIS);
+        DetachedCall.THREADS.execute(() -> cancelAndAbort(closing, beforeAbort));
+    }
+
+    private void cancelAndAbort(boolean closing, long beforeAbortMillis) {
+        CompletableFuture<?> abort = cancelled
+                .completeOnTimeout(false, beforeAbortMillis, MILLISECONDS)
+                .thenRunAsync(this::abort, DetachedCall.THREADS);
+        try {
+            if (closing) { // no cancel: the connection may be another user's at any moment
+                var unused = callsEnded().thenRun(() -> cancelled.complete(true));
+            } else {
+                cancel();
+            }
+        } finally {
+            var unused = abort.whenComplete((done, failure) -> aborted.complete(true));
+        }
+    }
+
+    /** Repeats the cancel while a call goes on, because a server ignores one that arrives before its statement. */
+    private void cancel() {
+        try {
+            do {
+                if (connection.isClosed()) {
+                    break; // it has gone back by another way, and may be another user's
+                }
+                Cancel.send(
+                        connection,
+                        calls.stream()
+                                .map(call -> call.target)
+                                .filter(Statement.class::isInstance)
+                                .map(Statement.class::cast)
+                                .toList());
+                callsEnded().completeOnTimeout(null, LOOK_MILLIS, MILLISECONDS).join();
+            } while (!calls.isEmpty() && !cancelled.isDone());
+        } catch (SQLException | RuntimeException e) {
+            LOG.log(
+                    calls.isEmpty() ? Level.DEBUG : Level.WARNING,
+                    "The statement of the child of " + term.key()
+                            + " can't be cancelled. The server may go on with it.",
+                    e);
+        }
+        cancelled.complete(true);
     }
 
     private void abort() {
-        long end = System.nanoTime() + GIVING_BACK_NANOS;
-        while (state.get() == State.CLOSING && System.nanoTime() - end < 0) {
-            LockSupport.parkNanos(this, LOOK_NANOS);
-        }
+        watches.forEach(Subscription::close);
+        var unused = givenUp.thenRunAsync(
+                this::reportCalls, CompletableFuture.delayedExecutor(LOOK_MILLIS, MILLISECONDS, DetachedCall.THREADS));
         try {
-            // It may have gone back by another way, such as Statement.getConnection().close().
-            if (state.get() == State.CLOSED || connection.isClosed()) {
-                return;
+            if (isCut() && !connection.isClosed()) {
+                LOG.log(
+                        Level.WARNING,
+                        "The term of the key " + term.key()
+                                + " is over: aborting a database connection that its child still uses.");
+                connection.abort(Runnable::run);
             }
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "The key " + term.key() + " is lost: aborting a database connection that its child still uses.");
-            connection.abort(Runnable::run);
         } catch (SQLException | RuntimeException e) {
+            LOG.log(Level.WARNING, "A connection of the child of " + term.key() + " can't be aborted.", e);
+        }
+    }
+
+    private void reportCalls() {
+        for (Call call : calls) {
             LOG.log(
-                    System.Logger.Level.WARNING,
-                    "A connection of the child of " + term.key() + " can't be aborted.",
-                    e);
+                    Level.WARNING,
+                    "Neither a cancel nor an abort has ended "
+                            + call.target.getClass().getName() + "." + call.method
+                            + "(), which the child of " + term.key() + " called. "
+                            + (detached
+                                    ? "The child no longer waits for it, but the server may still carry it out."
+                                    : ADVICE));
         }
     }
 }

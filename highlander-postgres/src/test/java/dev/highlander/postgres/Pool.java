@@ -5,6 +5,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
+import io.agroal.api.exceptionsorter.PostgreSQLExceptionSorter;
 import io.agroal.api.security.AgroalSecurityProvider;
 import io.agroal.api.security.NamePrincipal;
 import io.agroal.api.security.SimplePassword;
@@ -115,13 +116,15 @@ enum Pool {
             AgroalSecurityProvider provider =
                     part -> part == logIn ? new SimplePassword(logIn.password).asProperties() : null;
             return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
-                    .connectionPoolConfiguration(pool -> pool.maxSize(1).connectionFactoryConfiguration(factory -> {
-                        more.forEach(factory::jdbcProperty);
-                        return factory.jdbcUrl(logIn.url)
-                                .addSecurityProvider(provider)
-                                .principal(new NamePrincipal(logIn.user))
-                                .credential(logIn);
-                    })));
+                    .connectionPoolConfiguration(pool -> pool.maxSize(1)
+                            .exceptionSorter(new PostgreSQLExceptionSorter())
+                            .connectionFactoryConfiguration(factory -> {
+                                more.forEach(factory::jdbcProperty);
+                                return factory.jdbcUrl(logIn.url)
+                                        .addSecurityProvider(provider)
+                                        .principal(new NamePrincipal(logIn.user))
+                                        .credential(logIn);
+                            })));
         }
     },
     THE_DRIVERS_OWN {

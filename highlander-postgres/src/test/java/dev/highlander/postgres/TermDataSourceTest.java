@@ -23,7 +23,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,18 +45,6 @@ final class TermDataSourceTest {
         nodes.close();
     }
 
-    /**
-     * The server goes on with the statement of an aborted connection. Its snapshot would block a later test that builds
-     * an index concurrently on the shared server.
-     */
-    @AfterAll
-    static void endStatements() throws SQLException {
-        try (Nodes admin = new Nodes()) {
-            admin.execute("select pg_terminate_backend(pid) from pg_stat_activity"
-                    + " where query like 'select pg_sleep(3600) as %'");
-        }
-    }
-
     private Object next() throws InterruptedException {
         Object next = seen.poll(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("what comes next").isNotNull();
@@ -73,9 +60,18 @@ final class TermDataSourceTest {
         assertThat(next()).isInstanceOf(Term.class);
         await("a statement that runs")
                 .atMost(Nodes.PATIENCE)
-                .until(() -> nodes.ask("select count(*) from pg_stat_activity where state = 'active' and query = '"
-                                + statementOf(node) + "'")
-                        .equals("1"));
+                .until(() -> running(node).equals("1"));
+    }
+
+    private void awaitCancel(String node) {
+        await("the end of the statement")
+                .atMost(Nodes.PATIENCE)
+                .until(() -> running(node).equals("0"));
+    }
+
+    private String running(String node) throws SQLException {
+        return nodes.ask(
+                "select count(*) from pg_stat_activity where state = 'active' and query = '" + statementOf(node) + "'");
     }
 
     private Singleton start(String node, DataSource database) {
@@ -120,6 +116,7 @@ final class TermDataSourceTest {
 
             assertThat(next()).isInstanceOf(SQLException.class);
             assertThat(next()).isEqualTo("no connection any more");
+            awaitCancel(node);
         } finally {
             singleton.close();
             if (pool instanceof AutoCloseable closeable) {

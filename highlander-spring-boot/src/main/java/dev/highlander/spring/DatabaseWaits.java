@@ -15,7 +15,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
  * Warns of data sources on which a singleton can wait for longer than it has to stop in. When its key is lost, {@link
- * TermConnections} aborts its connections, and ends its wait for one of a plain HikariCP. That leaves subclasses of that pool, and
+ * TermConnections} aborts its connections, and ends its wait for one of a known pool. That leaves subclasses of HikariCP, and
  * data sources without a proxy.
  *
  * @param lease of the locks, 0.3 of which a singleton has to stop in

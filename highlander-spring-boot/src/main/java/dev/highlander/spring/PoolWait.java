@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /** For how long a pool may keep a singleton that asks it for a connection, although that is interrupted. */
@@ -24,11 +23,6 @@ final class PoolWait {
         return HIKARI ? Hikari.of(source, tied) : Optional.empty();
     }
 
-    /** Whether it is HikariCP's own class, which gives the same connections to all threads. Only where that class is there. */
-    static boolean isPlainHikari(@Nullable Object source) {
-        return source != null && ClassUtils.getUserClass(source) == HikariDataSource.class;
-    }
-
     /** Apart, so that nothing of it is loaded where it is absent. */
     private static final class Hikari {
         /**
@@ -42,7 +36,7 @@ final class PoolWait {
                 }
                 HikariDataSource pool =
                         source instanceof HikariDataSource itself ? itself : source.unwrap(HikariDataSource.class);
-                if (tied && isPlainHikari(pool)) {
+                if (tied && ClassUtils.getUserClass(pool) == HikariDataSource.class) {
                     return Optional.empty();
                 }
                 return Optional.of(

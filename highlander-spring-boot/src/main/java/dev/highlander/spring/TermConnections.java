@@ -24,6 +24,7 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -136,9 +137,9 @@ final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostProcesso
                     : true;
         }
 
-        /** A subclass may choose a connection by the current thread, so it is asked on that. */
         private static DataSource tied(MethodInvocation call) {
-            return PoolWait.HIKARI && PoolWait.isPlainHikari(call.getThis())
+            Object source = call.getThis();
+            return source != null && TermDataSource.isKnownPool(ClassUtils.getUserClass(source))
                     ? TermDataSource.ofPool(rest(call))
                     : TermDataSource.of(rest(call));
         }

@@ -1,0 +1,145 @@
+package dev.highlander.postgres;
+
+import dev.highlander.thread.Daemons;
+import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls a pool or a driver on another thread, so that the caller can stop waiting. Nothing else ends every wait for a frozen database:
+ * sockets and pools ignore interrupts, and {@code Connection.abort} may block or do nothing.
+ */
+final class DetachedCall<T> implements Runnable {
+    /** How often a caller checks whether to give up. */
+    private static final long LOOK_MILLIS = 10;
+
+    private static final String IDLE = "highlander-jdbc-call";
+
+    static final ExecutorService THREADS = Executors.newCachedThreadPool(work -> Daemons.shared(IDLE, work));
+
+    interface Work<T> {
+        T run() throws SQLException;
+    }
+
+    private final Work<T> work;
+    private final Consumer<T> late;
+    private final Thread caller = Thread.currentThread();
+
+    /** The first to complete it decides who owns the result: the caller, or {@link #late}. */
+    private final CompletableFuture<T> answer = new CompletableFuture<>();
+
+    // Guarded by this.
+    private @Nullable Thread worker;
+    private boolean interrupted;
+
+    private DetachedCall(Work<T> work, Consumer<T> late) {
+        this.work = work;
+        this.late = late;
+    }
+
+    /**
+     * Returns the result of {@code work}. An interrupt of the current thread is passed on to it.
+     *
+     * @param giveUp returns the exception with which the wait ends, or null to go on waiting
+     * @param late gets a result that comes after the wait has ended
+     */
+    static <T> T run(Work<T> work, Supplier<@Nullable SQLException> giveUp, Consumer<T> late) throws SQLException {
+        DetachedCall<T> call = new DetachedCall<>(work, late);
+        THREADS.execute(call);
+        return call.await(giveUp);
+    }
+
+    private T await(Supplier<@Nullable SQLException> giveUp) throws SQLException {
+        boolean restore = false;
+        try {
+            while (true) {
+                try {
+                    return answer.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                } catch (InterruptedException | TimeoutException e) {
+                    boolean isInterrupt = e instanceof InterruptedException;
+                    restore |= isInterrupt;
+                    SQLException end = giveUp.get();
+                    if (end != null && answer.completeExceptionally(end)) {
+                        interrupt();
+                        throw end;
+                    }
+                    if (isInterrupt) {
+                        interrupt();
+                    }
+                }
+            }
+        } catch (ExecutionException e) {
+            throw unchecked(withCaller(e.getCause() == null ? e : e.getCause()));
+        } finally {
+            if (restore) {
+                caller.interrupt();
+            }
+        }
+    }
+
+    private synchronized void interrupt() {
+        interrupted = true;
+        if (worker != null) {
+            worker.interrupt();
+        }
+    }
+
+    private synchronized void begin(Thread thread) {
+        worker = thread;
+        if (interrupted) {
+            thread.interrupt();
+        }
+    }
+
+    /** After this, no interrupt reaches the next call on the same thread. */
+    private synchronized void end() {
+        worker = null;
+    }
+
+    @Override
+    public void run() {
+        Thread thread = Thread.currentThread();
+        thread.setName(caller.getName()); // logs and reports of leaked connections name it
+        thread.setContextClassLoader(caller.getContextClassLoader()); // the first call may load the driver
+        begin(thread);
+        try {
+            T result = work.run();
+            if (!answer.complete(result)) {
+                late.accept(result);
+            }
+        } catch (Throwable e) {
+            answer.completeExceptionally(e);
+        } finally {
+            end();
+            thread.setContextClassLoader(null);
+            thread.setName(IDLE);
+        }
+    }
+
+    /** Adds the caller's stack, which the other thread does not know. */
+    private static Throwable withCaller(Throwable failure) {
+        failure.setStackTrace(Stream.of(failure.getStackTrace(), new Throwable().getStackTrace())
+                .flatMap(Stream::of)
+                .toArray(StackTraceElement[]::new));
+        return failure;
+    }
+
+    /** Throws {@code failure} if it is unchecked, and else returns it for the caller to throw. */
+    static SQLException unchecked(Throwable failure) {
+        if (failure instanceof RuntimeException unchecked) {
+            throw unchecked;
+        }
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        return failure instanceof SQLException refused ? refused : new SQLException(failure);
+    }
+}

@@ -1,0 +1,169 @@
+package dev.highlander.postgres;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.sql.CallableStatement;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands for a {@link TermConnection}, or for one of its statements, result sets or metadata. Calls that may wait for the server go
+ * through that connection. Calls for a single row or parameter go straight to the driver, because there are millions of them.
+ */
+final class JdbcProxy implements InvocationHandler {
+    private static final Set<Class<?>> WRAPPED = Set.of(
+            Statement.class, PreparedStatement.class, CallableStatement.class, ResultSet.class, DatabaseMetaData.class);
+
+    private static final Set<String> LOCAL =
+            Set.of("isClosed", "unwrap", "isWrapperFor", "toString", "addBatch", "wasNull", "findColumn");
+
+    /** Applications cast statements to the interfaces of their driver. */
+    private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
+        @Override
+        protected Class<?>[] computeValue(Class<?> type) {
+            Set<Class<?>> all = new LinkedHashSet<>();
+            for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+                collect(each, all);
+            }
+            return all.toArray(Class<?>[]::new);
+        }
+    };
+
+    private final TermConnection owner;
+    private final Object target;
+
+    /** The proxy that returned this one. */
+    private final @Nullable Object parent;
+
+    /** How many rows of a result set the driver has in memory; negative before the first row. */
+    private long rowsAtHand = -1;
+
+    private JdbcProxy(TermConnection owner, Object target, @Nullable Object parent) {
+        this.owner = owner;
+        this.target = target;
+        this.parent = parent;
+    }
+
+    static Connection of(TermConnection owner, Connection target) {
+        return (Connection) new JdbcProxy(owner, target, null).as(JdbcProxy.class.getClassLoader(), Connection.class);
+    }
+
+    /** Empty unless {@code connection} is such a proxy, and still tied to a term. */
+    static Optional<TermConnection> owner(Connection connection) {
+        return Proxy.isProxyClass(connection.getClass())
+                        && Proxy.getInvocationHandler(connection) instanceof JdbcProxy handler
+                        && handler.owner.isTied()
+                ? Optional.of(handler.owner)
+                : Optional.empty();
+    }
+
+    private static void collect(Class<?> type, Set<Class<?>> interfaces) {
+        for (Class<?> each : type.getInterfaces()) {
+            if (Modifier.isPublic(each.getModifiers()) && each.getModule().isExported(each.getPackageName())) {
+                interfaces.add(each);
+            }
+            collect(each, interfaces);
+        }
+    }
+
+    private Object as(@Nullable ClassLoader loader, Class<?>... interfaces) {
+        return Proxy.newProxyInstance(loader, interfaces, this);
+    }
+
+    @Override
+    public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
+            throws SQLException {
+        String name = method.getName();
+        if (name.equals("equals")) {
+            return arguments != null && self == arguments[0];
+        }
+        if (name.equals("hashCode")) {
+            return System.identityHashCode(self);
+        }
+        if (parent == null && name.equals("close")) {
+            owner.close();
+            return null;
+        }
+        if (owner.isCut()) {
+            return afterCut(name);
+        }
+        Object result = mayWait(method)
+                ? owner.call(target, name, () -> Optional.ofNullable(call(method, arguments)))
+                        .orElse(null)
+                : call(method, arguments);
+        return result == null ? null : wrap(self, method.getReturnType(), result);
+    }
+
+    /** Answers without the driver, whose locks a call that was left behind may hold. */
+    private @Nullable Object afterCut(String method) throws SQLException {
+        return switch (method) {
+            case "close", "cancel", "abort" -> null;
+            case "isClosed" -> true;
+            case "isValid" -> false;
+            case "toString" -> "aborted " + target.getClass().getName();
+            default -> throw owner.ended(null);
+        };
+    }
+
+    private boolean mayWait(Method method) throws SQLException {
+        String name = method.getName();
+        if (target instanceof ResultSet rows) {
+            return name.equals("next") ? fetches(rows) : !name.startsWith("get") && !LOCAL.contains(name);
+        }
+        Class<?> declaring = method.getDeclaringClass();
+        if (declaring == PreparedStatement.class || declaring == CallableStatement.class) {
+            return name.startsWith("execute") || name.endsWith("MetaData");
+        }
+        return !LOCAL.contains(name);
+    }
+
+    /** Whether the next row needs the server. A driver without a fetch size has read all rows already. */
+    private boolean fetches(ResultSet rows) throws SQLException {
+        boolean usedUp = rowsAtHand == 0;
+        if (rowsAtHand <= 0) {
+            int size = rows.getFetchSize();
+            rowsAtHand = size > 0 ? size : Long.MAX_VALUE;
+        }
+        rowsAtHand--;
+        return usedUp;
+    }
+
+    private @Nullable Object call(Method method, @Nullable Object @Nullable [] arguments) throws SQLException {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw DetachedCall.unchecked(e.getCause() == null ? e : e.getCause());
+        } catch (IllegalAccessException e) {
+            throw new SQLException(e);
+        }
+    }
+
+    private Object wrap(Object self, Class<?> type, Object result) {
+        if (type == Connection.class) {
+            return owner.proxy();
+        }
+        if (!type.isInterface() || !WRAPPED.contains(type)) {
+            return result;
+        }
+        if (type == Statement.class && parent instanceof Statement) {
+            return parent;
+        }
+        JdbcProxy handler = new JdbcProxy(owner, result, self);
+        try {
+            return handler.as(result.getClass().getClassLoader(), INTERFACES.get(result.getClass()));
+        } catch (IllegalArgumentException e) { // one is sealed, or two can't share a proxy
+            return handler.as(JdbcProxy.class.getClassLoader(), type);
+        }
+    }
+}

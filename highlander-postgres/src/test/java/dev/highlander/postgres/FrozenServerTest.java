@@ -1,0 +1,415 @@
+package dev.highlander.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.State;
+import dev.highlander.WhenStuck;
+import dev.highlander.embedded.MySqlServer;
+import dev.highlander.embedded.MySqlServer.Make;
+import dev.highlander.embedded.Ports;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.postgres.Pool.LogIn;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
+import java.net.URI;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.h2.tools.Server;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * A frozen server once halted the JVM wherever an abort did not end a task's wait. Each test freezes a server under one task for each
+ * data source and each place. The table in docs/connections.md shows the results.
+ */
+@Tag("thorough")
+@EnabledOnOs(OS.LINUX)
+class FrozenServerTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** More than the buffers of both sockets take. */
+    private static final byte[] MUCH = new byte[12_000_000];
+
+    private static final Place[] WAITS =
+            EnumSet.complementOf(EnumSet.of(Place.IDLE)).toArray(Place[]::new);
+
+    private static final String FOUR_ROWS = "select 1 union all select 2 union all select 3 union all select 4";
+
+    /** A task is stuck after 6 s, which is less than any timeout of a pool or a driver here. */
+    private final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofSeconds(30)));
+
+    private final Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
+    private final CompletableFuture<Boolean> frozen = new CompletableFuture<>();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private final Queue<String> logged = new ConcurrentLinkedQueue<>();
+    private final Logger log = Logger.getLogger("dev.highlander.postgres");
+    private final Handler handler = new Handler() {
+        @Override
+        public void publish(LogRecord record) {
+            logged.add(record.getMessage());
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
+    };
+
+    private enum Place {
+        TAKING,
+        STATEMENT,
+        SENDING,
+        FETCHING,
+        COMMIT,
+        GIVING_BACK,
+        /** The task has a connection, and waits for something else. */
+        IDLE
+    }
+
+    private interface Source {
+        DataSource open() throws SQLException;
+    }
+
+    @AfterEach
+    void close() {
+        log.removeHandler(handler);
+        locks.close();
+    }
+
+    @Test
+    void postgres_under_each_pool() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18)) {
+            LogIn logIn = logIn(server, "disable");
+            for (Pool pool : List.of(Pool.HIKARI, Pool.TOMCAT, Pool.DBCP, Pool.C3P0, Pool.THE_DRIVERS_OWN)) {
+                add(pool.name(), () -> pool.open(logIn, Map.of()), TermDataSource::of);
+            }
+            add("AGROAL", () -> Pool.AGROAL.open(logIn, Map.of()), TermDataSource::ofPool);
+            add(
+                    "AGROAL-in-place",
+                    () -> Pool.AGROAL.open(logIn, Map.of()),
+                    TermDataSource::of,
+                    Place.TAKING,
+                    Place.GIVING_BACK);
+            add("subclass", () -> subclass(logIn), TermDataSource::of, Place.TAKING);
+            freeze(server.pid(), logIn);
+        }
+    }
+
+    @Test
+    void postgres_over_tls(@TempDir Path directory) throws Exception {
+        try (PostgresServer server = PostgresServer.start(18)) {
+            ServerCertificate certificate = ServerCertificate.of(directory, "ip:127.0.0.1");
+            server.certificate(certificate.certificate(), certificate.key());
+            underHikari(server.pid(), logIn(server, "require"), Place.TAKING, Place.SENDING);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void mariadb_and_mysql(Make make) throws Exception {
+        assumeTrue(make.isInstalled(), make.missing());
+        try (MySqlServer server = MySqlServer.start(make)) {
+            LogIn logIn = new LogIn(
+                    server.url() + (make == Make.MYSQL ? "&useCursorFetch=true&sslMode=DISABLED" : ""), "root", "");
+            assertCancels(
+                    logIn,
+                    "select sleep(3600)",
+                    "select count(*) from information_schema.processlist where info like 'select sleep%'");
+            underHikari(server.pid(), logIn, make == Make.MARIADB ? WAITS : new Place[] {Place.TAKING});
+        }
+    }
+
+    @Test
+    void h2() throws Exception {
+        int port = Ports.take();
+        Process server = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dh2.bindAddress=127.0.0.1",
+                        "-cp",
+                        Path.of(Server.class
+                                        .getProtectionDomain()
+                                        .getCodeSource()
+                                        .getLocation()
+                                        .toURI())
+                                .toString(),
+                        Server.class.getName(),
+                        "-tcp",
+                        "-tcpPort",
+                        Integer.toString(port),
+                        "-ifNotExists")
+                .redirectErrorStream(true)
+                .start();
+        try {
+            assertThat(server.inputReader().readLine()).contains("running");
+            LogIn logIn = new LogIn("jdbc:h2:tcp://127.0.0.1:" + port + "/mem:app;DB_CLOSE_DELAY=-1", "sa", "");
+            assertCancels(
+                    logIn,
+                    "select max(rand()) from system_range(1, 1000000000000)",
+                    "select count(*) from information_schema.sessions where executing_statement like 'select max%'");
+            underHikari(server.pid(), logIn, WAITS);
+        } finally {
+            server.destroyForcibly().waitFor();
+        }
+    }
+
+    private static LogIn logIn(PostgresServer server, String sslMode) {
+        String[] both = URI.create(server.libpqUrl("postgres")).getUserInfo().split(":", 2);
+        return new LogIn(
+                "jdbc:postgresql://127.0.0.1:" + server.port() + "/postgres?sslmode=" + sslMode, both[0], both[1]);
+    }
+
+    /** Stands for all data sources that are called on the task's own thread. */
+    private static DataSource subclass(LogIn logIn) {
+        HikariDataSource pool = new HikariDataSource() {};
+        pool.setJdbcUrl(logIn.url);
+        pool.setUsername(logIn.user);
+        pool.setPassword(logIn.password);
+        pool.setMaximumPoolSize(1);
+        return pool;
+    }
+
+    private void underHikari(long server, LogIn logIn, Place... limitsOfSubclass) throws Exception {
+        add("HIKARI", () -> Pool.HIKARI.open(logIn, Map.of()), TermDataSource::of);
+        add("subclass", () -> subclass(logIn), TermDataSource::of, limitsOfSubclass);
+        freeze(server, logIn);
+    }
+
+    /** Adds a task for each place. In {@code limits}, the task is known not to end. */
+    private void add(String name, Source source, UnaryOperator<DataSource> tie, Place... limits) throws SQLException {
+        for (Place place : Place.values()) {
+            DataSource pool = source.open();
+            waiters.add(new Waiter(
+                    Key.of(name + "-" + place),
+                    pool,
+                    tie.apply(pool),
+                    place,
+                    Set.of(limits).contains(place)));
+        }
+    }
+
+    /** The server is awake here, and has to end the statement. The pool must not hand out the aborted connection. */
+    private void assertCancels(LogIn logIn, String statement, String count) throws Exception {
+        Key key = Key.of("cancelled");
+        try (HikariDataSource pool = (HikariDataSource) Pool.HIKARI.open(logIn, Map.of());
+                Connection admin = DriverManager.getConnection(logIn.url, logIn.user, logIn.password);
+                Singleton singleton = highlander.start(key, highlander.task("cancelled", term -> {
+                    try (Connection connection = TermDataSource.of(pool).getConnection()) {
+                        connection.createStatement().execute(statement);
+                    }
+                }))) {
+            grant(key);
+            await().atMost(PATIENCE).until(() -> number(admin, count) == 1);
+            locks.lose(key, Loss.DISCONNECTED);
+            try (Connection next = pool.getConnection()) { // HikariCP does not test one that has only just come back
+                assertThat(number(next, "select 1")).isOne();
+            }
+            await().atMost(PATIENCE).until(() -> singleton.state() == State.STANDBY && number(admin, count) == 0);
+        }
+    }
+
+    private static int number(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            assertThat(rows.next()).isTrue();
+            return rows.getInt(1);
+        }
+    }
+
+    private void grant(Key key) {
+        await().pollDelay(Duration.ZERO).atMost(PATIENCE).until(() -> locks.waiting(key) == 1);
+        locks.grant(key);
+    }
+
+    private void freeze(long pid, LogIn logIn) throws Exception {
+        try (Connection admin = DriverManager.getConnection(logIn.url, logIn.user, logIn.password)) {
+            admin.createStatement().execute("create table work (id int)");
+        }
+        log.addHandler(handler);
+        waiters.forEach(Waiter::start);
+        for (Waiter each : waiters) {
+            each.ready.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        }
+        ProcessHandle server = ProcessHandle.of(pid).orElseThrow();
+        signal("STOP", Stream.of(server)); // first, so that it starts no process that the list misses
+        try {
+            signal("STOP", Stream.concat(Stream.of(server), server.descendants()));
+            frozen.complete(true);
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                Map<Thread, StackTraceElement[]> stacks = Thread.getAllStackTraces();
+                assertThat(waiters).allMatch(each -> each.waits(stacks));
+            });
+
+            waiters.forEach(each -> locks.lose(each.key, Loss.DISCONNECTED));
+
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(waiters).allMatch(Waiter::hasOutcome));
+            assertThat(waiters.stream().filter(each -> !each.ended.isDone()))
+                    .as("tasks that do not end")
+                    .containsExactlyElementsOf(
+                            waiters.stream().filter(each -> each.isLimit).toList());
+        } finally {
+            signal("CONT", Stream.concat(Stream.of(server), server.descendants()));
+        }
+        for (Waiter each : waiters) {
+            each.assertRecovers();
+        }
+    }
+
+    private static void signal(String name, Stream<ProcessHandle> processes) throws Exception {
+        List<String> words = new ArrayList<>(List.of("kill", "-" + name));
+        processes.forEach(each -> words.add(Long.toString(each.pid())));
+        new ProcessBuilder(words).start().waitFor(); // a process of the list may have ended
+    }
+
+    /** A task with a pool of its own, which goes to its place when the server is frozen. */
+    private final class Waiter {
+        final Key key;
+        final DataSource pool;
+        final DataSource database;
+        final Place place;
+        final boolean isLimit;
+        final CompletableFuture<String> ready = new CompletableFuture<>();
+        final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        Singleton singleton;
+
+        Waiter(Key key, DataSource pool, DataSource database, Place place, boolean isLimit) {
+            this.key = key;
+            this.pool = pool;
+            this.database = database;
+            this.place = place;
+            this.isLimit = isLimit;
+        }
+
+        void start() {
+            singleton = highlander.start(key, highlander.task(key.toString(), term -> {
+                try {
+                    work();
+                    awaitInterrupt(); // some pools and drivers need no answer in some places
+                } catch (SQLException e) {
+                    ready.completeExceptionally(e);
+                    throw e;
+                } finally {
+                    ended.complete(true);
+                }
+            }));
+            grant(key);
+        }
+
+        private void awaitFreeze() {
+            ready.complete(Thread.currentThread().getName());
+            frozen.join();
+        }
+
+        private void awaitInterrupt() throws InterruptedException {
+            new CountDownLatch(1).await();
+        }
+
+        private void work() throws Exception {
+            if (place == Place.TAKING) {
+                awaitFreeze();
+            }
+            try (Connection connection = database.getConnection()) {
+                if (place == Place.IDLE) {
+                    awaitFreeze();
+                    awaitInterrupt();
+                }
+                Statement statement = connection.createStatement();
+                PreparedStatement large = connection.prepareStatement("select length(?)");
+                connection.setAutoCommit(false);
+                statement.execute("insert into work values (1)");
+                statement.setFetchSize(2);
+                ResultSet rows = statement.executeQuery(place == Place.FETCHING ? FOUR_ROWS : "select 1");
+                large.setBytes(1, place == Place.SENDING ? MUCH : new byte[0]);
+                awaitFreeze();
+                switch (place) {
+                    case STATEMENT -> statement.execute("select 2");
+                    case SENDING -> large.execute();
+                    case FETCHING -> {
+                        while (rows.next()) {
+                            assertThat(rows.getInt(1)).isPositive();
+                        }
+                    }
+                    case COMMIT -> connection.commit();
+                    case TAKING, GIVING_BACK, IDLE -> {}
+                }
+            }
+        }
+
+        /** A detached call runs under the name of its caller. */
+        boolean waits(Map<Thread, StackTraceElement[]> stacks) {
+            return stacks.entrySet().stream()
+                    .filter(each -> each.getKey().getName().equals(ready.join()))
+                    .map(each -> Arrays.toString(each.getValue()))
+                    .anyMatch(stack -> stack.contains("NioSocketImpl")
+                            || (place == Place.TAKING && stack.contains("getConnection"))
+                            || stack.contains("awaitInterrupt"));
+        }
+
+        boolean hasOutcome() {
+            return isLimit ? ended.isDone() || isNamed() : ended.isDone() || singleton.state() == State.STUCK;
+        }
+
+        private boolean isNamed() {
+            return logged.stream().anyMatch(line -> line.contains(" " + key + " ") && line.contains("ofPool"));
+        }
+
+        /** The pool has its connection back, or a new one. */
+        void assertRecovers() throws Exception {
+            ended.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            singleton.close();
+            try (Connection connection = pool.getConnection()) {
+                assertThat(number(connection, "select 1")).isOne();
+            } catch (SQLException e) {
+                throw new AssertionError("The pool of " + key + " hands out a dead connection.", e);
+            }
+            if (pool instanceof AutoCloseable closeable) {
+                closeable.close();
+            } else if (pool instanceof org.apache.tomcat.jdbc.pool.DataSource tomcat) {
+                tomcat.close();
+            }
+        }
+
+        @Override
+        public String toString() {
+            return key.toString();
+        }
+    }
+}
