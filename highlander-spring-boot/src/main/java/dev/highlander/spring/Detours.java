@@ -83,7 +83,7 @@ final class Detours {
     private static final Set<String> ASYNC = Set.of("Async", "Asynchronous");
 
     /** Methods by which a bean runs as a whole. Spring may call {@code stop} as it likes: that makes no second copy. */
-    private static final Set<String> ENTRIES = Set.of("run", "start");
+    static final Set<String> ENTRIES = Set.of("run", "start");
 
     /**
      * A call that Spring makes by itself.

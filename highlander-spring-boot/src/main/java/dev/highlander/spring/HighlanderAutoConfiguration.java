@@ -75,6 +75,12 @@ public class HighlanderAutoConfiguration {
         return new DetourCheck();
     }
 
+    /** Static, since it has to be there before all other beans. */
+    @Bean
+    static Attempts highlanderAttempts(ConfigurableListableBeanFactory beans) {
+        return new Attempts(beans);
+    }
+
     /** Not lazy, even if all other beans are, because nobody asks for this one. */
     @Bean
     @Lazy(false)

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -128,6 +129,14 @@ record SingletonMarks(
 
     boolean areThere() {
         return onBean != null || !onMethods.isEmpty();
+    }
+
+    /** Whether a singleton's work begins with {@code method}, which may be that of an interface. */
+    boolean isEntry(Method method) {
+        Method own = AopUtils.getMostSpecificMethod(method, type);
+        return onMethods.containsKey(own)
+                || scheduled.contains(own)
+                || (onBean != null && scheduled.isEmpty() && Detours.ENTRIES.contains(own.getName()));
     }
 
     /** The bean, for people. */
