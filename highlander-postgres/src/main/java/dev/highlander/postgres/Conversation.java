@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,9 +96,34 @@ final class Conversation {
         protocol.release(hold);
     }
 
-    /** For the ledger: the text of the key of a held lock. */
-    String keyOf(LockId lock) {
-        return keysByLock.getOrDefault(lock, lock.asKey()).toString();
+    /** The key of a held lock. */
+    Key keyOf(LockId lock) {
+        return keysByLock.getOrDefault(lock, lock.asKey());
+    }
+
+    boolean runsKeys() {
+        return protocol.count(Phase.STARTABLE) > 0;
+    }
+
+    /** The number of granted locks whose terms have yet to start. */
+    int starting() {
+        return Stream.of(Phase.GRANTED, Phase.HEARD, Phase.SETTLING, Phase.BEGUN)
+                .mapToInt(protocol::count)
+                .sum();
+    }
+
+    /** Whether the request under way starts new terms. */
+    boolean isAnnouncing() {
+        return protocol.count(Phase.ANNOUNCING) > 0;
+    }
+
+    boolean settles(LockId lock) {
+        return protocol.phase(lock) == Phase.SETTLING;
+    }
+
+    /** The time in which every wanted key is certainly tried again. */
+    long round() {
+        return 2 * new PostgresBounds(lease).poll() * (1 + claims.size() / PostgresProtocol.BATCH);
     }
 
     /** For the ledger: how the term of a lock ended, in a few words. */

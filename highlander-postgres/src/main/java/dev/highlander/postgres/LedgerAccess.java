@@ -8,5 +8,7 @@ import dev.highlander.lock.Lease;
  * @param table where it is
  * @param present the server's history, which stays the same for as long as the session lasts
  * @param ceiling the longest lease that a node of the namespace may have
+ * @param database the OID of the database
+ * @param oid the OID of the table. A table that is restored from a dump has another one
  */
-record LedgerAccess(LedgerTable table, Lineage present, Lease ceiling) {}
+record LedgerAccess(LedgerTable table, Lineage present, Lease ceiling, long database, long oid) {}

@@ -46,6 +46,7 @@ final class LedgerAdmission {
         }
         checkPrivileges(table);
         checkColumns(table);
+        long oid = number("select ?::regclass::oid", table.sql()); // first, so that checks notice any later restore
         Lease ceiling = ceiling(table);
         if (lease.nanos() > ceiling.nanos()) {
             throw new RefusedException(LedgerProblems.aboveCeiling(table, lease, ceiling));
@@ -53,8 +54,15 @@ final class LedgerAdmission {
         complete(table);
         Lineage present = present();
         long system = present.system();
-        Query.update(connection, LedgerSql.of(table, timeline).enter(), system, system, system);
-        return new LedgerAccess(table, present, ceiling);
+        LedgerSql sql = LedgerSql.of(table, timeline);
+        Query.update(connection, sql.enter(), system, system, system);
+        Query.update(connection, sql.recognize());
+        long database = number("select oid from pg_database where datname = current_database()");
+        return new LedgerAccess(table, present, ceiling, database, oid);
+    }
+
+    private long number(String sql, Object... parameters) throws SQLException {
+        return Long.parseLong(Query.texts(connection, sql, parameters).get(0));
     }
 
     private void prepareSession() throws SQLException {

@@ -96,6 +96,28 @@ final class LedgerProblems {
                 "Let its owner execute: " + String.join("; ", LedgerSchema.grants(table, role)) + ".");
     }
 
+    static Problem revoked(LedgerTable table) {
+        return new Problem(
+                "LEDGER_PRIVILEGE",
+                "This node's role has lost a privilege for the ledger " + table
+                        + ", so it can't take or give back a key.",
+                "Grant it USAGE on the schema, and " + String.join(", ", LedgerSchema.PRIVILEGES) + " on the table.");
+    }
+
+    static Problem locked(String detail) {
+        return new Problem(
+                "LEDGER_LOCKED",
+                "Somebody has locked the ledger, so no key can be taken or given back: " + detail,
+                "End what has locked it, such as VACUUM FULL or ALTER TABLE, or what that itself waits for.");
+    }
+
+    static Problem replaced(LedgerTable table) {
+        return new Problem(
+                "LEDGER_REPLACED",
+                "The ledger " + table + " was dropped or restored from a dump, so it lacks the latest terms.",
+                "Nothing to do after a restore: this node connects again, and each key waits for a settle.");
+    }
+
     static Problem noHistory(String name) {
         return new Problem(
                 "NO_LEDGER",

@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Executes the requests that are different where there is a ledger. Used by one thread. */
@@ -17,6 +19,8 @@ final class LedgerRequests {
     private final LedgerSql sql;
     private final Conversation notes;
     private final SessionSettings settings;
+    private final String beat;
+    private boolean wasLocked;
 
     LedgerRequests(
             SessionConnection connection,
@@ -29,6 +33,32 @@ final class LedgerRequests {
         this.sql = LedgerSql.of(access.table(), timeline);
         this.notes = notes;
         this.settings = settings;
+        this.beat = Sql.beat(settings.synchronous(), LedgerSql.check(access));
+    }
+
+    PreparedStatement beat(String digest) throws SQLException {
+        return connection.prepare(beat, digest, access.table().schema());
+    }
+
+    /**
+     * Reads from the reply to {@link #beat} why no key can be taken, if there is a reason. A lock counts when two checks in a row
+     * have seen it.
+     *
+     * @throws RefusedException if the table is gone. A restored one lacks the terms of this session, so its trust must end
+     */
+    Optional<Problem> obstacle(ResultSet row) throws SQLException, RefusedException {
+        boolean may = row.getBoolean(4);
+        if (row.wasNull()) {
+            throw new RefusedException(LedgerProblems.replaced(access.table()));
+        }
+        boolean staysLocked = wasLocked && row.getBoolean(5);
+        wasLocked = row.getBoolean(5);
+        if (!may) {
+            return Optional.of(LedgerProblems.revoked(access.table()));
+        }
+        return staysLocked
+                ? Optional.of(LedgerProblems.locked("see pg_locks for " + access.table() + "."))
+                : Optional.empty();
     }
 
     Reply read(List<LockId> locks) throws SQLException, RefusedException {
@@ -43,6 +73,9 @@ final class LedgerRequests {
                 int ceiling = rows.getInt(4);
                 if (rows.wasNull()) {
                     throw new RefusedException(LedgerProblems.emptied(access.table()));
+                }
+                if (rows.getLong(11) != access.oid()) {
+                    throw new RefusedException(LedgerProblems.replaced(access.table()));
                 }
                 Lineage present = new Lineage(access.present().system(), rows.getLong(1));
                 Lineage open = rows.getBoolean(5) ? new Lineage(rows.getLong(2), rows.getLong(3)) : null;
@@ -73,7 +106,7 @@ final class LedgerRequests {
         PreparedStatement statement = connection.prepare(
                 sql.begin(),
                 locks,
-                connection.texts(locks, notes::keyOf),
+                connection.texts(locks, lock -> notes.keyOf(lock).toString()),
                 access.present().system(),
                 connection.text().write(settings.node().name()),
                 settings.node().run().toString(),
@@ -98,7 +131,8 @@ final class LedgerRequests {
 
     Reply open() throws SQLException, RefusedException {
         Lineage present = access.present();
-        PreparedStatement statement = connection.prepare(sql.open(), present.system(), present.timeline());
+        PreparedStatement statement =
+                connection.prepare(sql.open(), present.system(), present.timeline(), access.oid());
         statement.executeUpdate();
         connection.refuseWarnings(statement);
         return new Reply.Checked(true);

@@ -1,5 +1,7 @@
 package dev.highlander.postgres;
 
+import java.util.stream.Collectors;
+
 /**
  * The statements of a session that keeps a ledger, in place of those of {@link Sql}.
  *
@@ -12,11 +14,21 @@ package dev.highlander.postgres;
  * @param clean writes the end of each term that has none yet, says {@code clean} and {@code free}, and gives the lock back.
  *     A crash or a promotion may lose the written end, and then the next holder settles
  * @param enter writes, in a history of the server that is new, where its tokens begin, and that it is not open
+ * @param recognize writes the table's OID into the column {@code key} of the namespace's row. If another one stood there, the
+ *     table was restored from a dump. Then the namespace is not open, and the row keeps the token up to which rows prove nothing
  * @param open writes that the namespace is open
  * @param history the latest terms
  * @param terms the last terms of some locks
  */
-record LedgerSql(String read, String begin, String clean, String enter, String open, String history, String terms) {
+record LedgerSql(
+        String read,
+        String begin,
+        String clean,
+        String enter,
+        String recognize,
+        String open,
+        String history,
+        String terms) {
     /** The terms of each lock that are kept. Older ones are deleted a little later. */
     static final int TERMS_KEPT = 100;
 
@@ -46,6 +58,7 @@ record LedgerSql(String read, String begin, String clean, String enter, String o
                 begin(ledger, last, timeline.sql()),
                 clean(ledger),
                 enter(ledger, timeline.sql()),
+                recognize(ledger),
                 open(ledger, timeline.sql()),
                 history(ledger),
                 terms(last));
@@ -54,7 +67,8 @@ record LedgerSql(String read, String begin, String clean, String enter, String o
     private static String read(String ledger, String last, String timeline) {
         return "with present as materialized (select case when pg_is_in_recovery() then 0 else " + timeline
                 + " end as timeline) select present.timeline, n.system_id, n.timeline, n.lease_millis,"
-                + " n.started is not null, r.i, r.how, r.lease_millis, r.system_id, r.timeline from present"
+                + " n.started is not null, r.i, case when r.token <= n.term then 'lost' else r.how end,"
+                + " r.lease_millis, r.system_id, r.timeline, n.tableoid from present"
                 + " left join " + ledger + " n on n.objsubid = 0 left join (select k.i, o.* from " + Sql.LOCKS
                 + " cross join lateral " + last + " o) r on true";
     }
@@ -107,9 +121,31 @@ record LedgerSql(String read, String begin, String clean, String enter, String o
                 + " and (n.system_id, n.timeline) is distinct from (?, t.timeline)";
     }
 
+    private static String recognize(String ledger) {
+        return "update " + ledger + " n set key = n.tableoid::text,"
+                + " term = case when n.key is not null then n.token | pg_current_xact_id()::text::bigint end,"
+                + " started = case when n.key is null then n.started end"
+                + " where n.objsubid = 0 and n.key is distinct from n.tableoid::text";
+    }
+
+    /**
+     * Two columns for each check, which neither read nor lock the table. The first says whether this role may keep the ledger,
+     * and is null if the table is gone. The second says whether somebody's lock keeps writers out.
+     */
+    static String check(LedgerAccess access) {
+        String table = access.oid() + "::oid";
+        String may = LedgerSchema.PRIVILEGES.stream()
+                .map(privilege -> " and has_table_privilege(" + table + ", '" + privilege + "')")
+                .collect(Collectors.joining());
+        return ", case when has_table_privilege(" + table + ", 'SELECT') is not null"
+                + " then has_schema_privilege(?, 'USAGE')" + may + " end, bool_or(l.relation = " + table
+                + " and l.database = " + access.database() + "::oid"
+                + " and l.mode in ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock'))";
+    }
+
     private static String open(String ledger, String timeline) {
         return "update " + ledger + " n set started = clock_timestamp() where n.objsubid = 0 and n.started is null"
-                + " and n.system_id = ? and n.timeline = ? and n.timeline = " + timeline;
+                + " and n.system_id = ? and n.timeline = ? and n.tableoid = ?::oid and n.timeline = " + timeline;
     }
 
     private static final String TERM_COLUMNS = "o.classid, o.objid, o.objsubid, o.token, o.key, o.node, o.run::text,"

@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.Condition.Problem;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -8,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ final class LockRequests {
     private final String channel;
     private final String begin;
     private final String token;
+    private final String check;
     private final @Nullable LedgerRequests ledger;
     private final Set<LockId> held = new HashSet<>();
     /** The places in the server's table of locks that this session may fill without asking what is left for others. */
@@ -46,6 +49,7 @@ final class LockRequests {
     private boolean inRecovery;
 
     private int warmUps;
+    private Optional<Problem> obstacle = Optional.empty();
 
     LockRequests(
             SessionConnection connection,
@@ -57,6 +61,7 @@ final class LockRequests {
         this.channel = settings.channel();
         this.begin = Sql.begin(timeline);
         this.token = Sql.token(timeline);
+        this.check = settings.synchronous() ? Sql.beat(true, "") : Sql.BEAT;
         this.ledger = ledger;
     }
 
@@ -124,9 +129,21 @@ final class LockRequests {
                 connection.say(locks.stream().map(lock -> "free " + lock.wire()).toList());
                 return givenBack(Set.copyOf(locks));
             }
-            connection.warn(Problems.of(e, "this server"));
+            hinder(Problems.of(e, "this server"));
             return new Reply.NotNow();
         }
+    }
+
+    private void hinder(Problem problem) {
+        obstacle = Optional.of(problem);
+        connection.warn(problem);
+    }
+
+    /** The reason why no key could be taken, if one has shown since the last call. */
+    Optional<Problem> takeObstacle() {
+        Optional<Problem> taken = obstacle;
+        obstacle = Optional.empty();
+        return taken;
     }
 
     /** A full queue of notifications stays full, even if everybody has read it, until somebody asks how full it is. */
@@ -168,7 +185,7 @@ final class LockRequests {
             return new Reply.Did(connection.places(connection.prepare(Sql.RUN, channel, rest, locks, tokens), locks));
         }
         if (request instanceof Request.Beat beat) {
-            return beat(connection.prepare(settings.synchronous() ? Sql.SYNCHRONOUS_BEAT : Sql.BEAT, beat.digest()));
+            return beat(ledger == null ? connection.prepare(check, beat.digest()) : ledger.beat(beat.digest()));
         }
         if (request instanceof Request.Clean clean) {
             String tokens = Query.array(clean.terms(), Request.Term::token);
@@ -247,7 +264,7 @@ final class LockRequests {
             look(); // takes longer with each lock on the server; the next check looks, too
             most = allowance(got);
             if (most == 0) {
-                connection.warn(Problems.lockTableShare(held.size() + got.size()));
+                hinder(Problems.lockTableShare(held.size() + got.size()));
                 break;
             }
             left = attempt(left, most, got);
@@ -292,7 +309,7 @@ final class LockRequests {
         if (!connection.places(statement, locks).isEmpty()) { // one was still held
             throw e;
         }
-        connection.warn(Problems.of(e, "this server"));
+        hinder(Problems.of(e, "this server"));
     }
 
     /** Refuses a read-only server, because it is often about to be replaced. */
@@ -304,6 +321,9 @@ final class LockRequests {
             good = row.next() && row.getBoolean(1);
             readOnly = row.getBoolean(2);
             seeTaken(row.getLong(3));
+            if (ledger != null) {
+                ledger.obstacle(row).ifPresent(this::hinder);
+            }
         }
         connection.refuseWarnings(statement);
         if (readOnly) {

@@ -221,6 +221,11 @@ class PostgresProtocol {
         return contest == null || contest.held == null ? null : contest.held.phase();
     }
 
+    /** The number of locks in that phase. */
+    int count(Phase phase) {
+        return tenures.view(phase).size();
+    }
+
     /** The token of the term in which that backend runs that lock's child, if this session has heard of it. */
     OptionalLong tokenHeard(LockId lock, int holder) {
         return lastHeard.token(lock, holder);
@@ -565,6 +570,8 @@ class PostgresProtocol {
             got(got, sent, now);
         } else if (request instanceof Request.Begin begin && reply instanceof Reply.Began began) {
             began(begin, began);
+        } else if (request instanceof Request.Begin && reply instanceof Reply.HeldElsewhere elsewhere) {
+            postpone(elsewhere.locks(), now);
         } else if (request instanceof Request.Ask && reply instanceof Reply.Checked) {
             // It is heard, or nobody is there.
         } else if (request instanceof Request.Run run && reply instanceof Reply.Did did) {
@@ -649,6 +656,16 @@ class PostgresProtocol {
             if (token != null) {
                 held.token = token;
                 tenures.become(held, Phase.BEGUN);
+            }
+        }
+    }
+
+    /** These locks stay granted, so that the other lock service does not take their keys again. The others begin at once. */
+    private void postpone(Set<LockId> locks, long now) {
+        for (Tenure held : tenures.in(Phase.BEGINNING)) {
+            tenures.become(held, Phase.SETTLING);
+            if (locks.contains(held.lock)) {
+                held.startNotBefore = now + new PostgresBounds(lease).poll();
             }
         }
     }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -54,6 +55,9 @@ final class PostgresSession implements Runnable {
     private final Conversation conversation;
     private final @Nullable LifelineCaller lifelineCaller;
     private final @Nullable Applications applications;
+    private final JdbcNeighbours neighbours;
+    private final LogInLimit logInLimit;
+    private final Obstacle obstacle = new Obstacle();
     private final Thread thread;
     private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Question<?>> questions = new ConcurrentLinkedQueue<>();
@@ -114,6 +118,7 @@ final class PostgresSession implements Runnable {
         this.longestLease = lease;
         this.node = settings.node();
         this.time = time;
+        this.logInLimit = new LogInLimit(lease);
         PostgresProtocol protocol = new PostgresProtocol(
                 lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
         if (announcement != null) {
@@ -123,6 +128,7 @@ final class PostgresSession implements Runnable {
                 ? null
                 : new LifelineCaller(node.name(), lease, time, run -> ended(run, false), run -> ended(run, true));
         this.conversation = new Conversation(lease, time, protocol, this::release, this::confirmed);
+        this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
         conversation.listenToTexts(messages::arrived);
         this.applications = application == null ? null : new Applications(application, settings.namespace());
         if (applications != null) {
@@ -325,9 +331,21 @@ final class PostgresSession implements Runnable {
         }
     }
 
+    private Connector.Link logIn() throws Exception {
+        long began = time.nanos();
+        try {
+            Connector.Link link = connector.connect(logInLimit.millis());
+            logInLimit.succeededAfter((time.nanos() - began) / 1_000_000);
+            return link;
+        } catch (Exception e) {
+            logInLimit.failedAfter((time.nanos() - began) / 1_000_000);
+            throw e;
+        }
+    }
+
     private SessionConnection connect() throws Exception {
-        long timeoutMillis = Math.max(1000, lease.replyLimit() / 1_000_000);
-        Connector.Link link = connector.connect(timeoutMillis);
+        long timeoutMillis = logInLimit.millis();
+        Connector.Link link = logIn();
         try {
             link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
             PoolerCheck poolerCheck = new PoolerCheck(link.connection(), connector, timeoutMillis);
@@ -336,6 +354,7 @@ final class PostgresSession implements Runnable {
                     new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
             made.requests().warmUp();
             made.requests().readPlaces();
+            neighbours.look(made.plain());
             if (admitted.ledger() != null) {
                 longestLease = admitted.ledger().ceiling();
             }
@@ -350,7 +369,8 @@ final class PostgresSession implements Runnable {
                 outageSince = OptionalLong.empty();
                 LOG.log(System.Logger.Level.INFO, "node " + node.name() + ": connected to " + connector.where());
             }
-            become(ready());
+            obstacle.connected(connectedAt);
+            showCondition();
             rehearse();
             return made;
         } catch (Throwable t) {
@@ -381,15 +401,24 @@ final class PostgresSession implements Runnable {
                     say(present); // such as which node is to get the key
                 }
                 Sent sent = Sent.now(time); // before anything is sent: trust counts from here
-                Reply reply = present.requests().execute(request);
+                Reply reply = execute(present, request);
                 conversation.replied(request, reply, sent, present.notifications());
                 if (request instanceof Request.Beat && reply instanceof Reply.Checked checked && checked.good()) {
                     tellOf(sent);
+                    if (conversation.starting() <= neighbours.keepOnly(conversation::settles)) {
+                        obstacle.idle(time.nanos(), conversation.round());
+                    }
+                    showCondition();
                 }
                 continue;
             }
             watch(); // not between any two of the requests of a takeover
             introduce(present);
+            if (neighbours.isLookDue() && !closing) {
+                neighbours.look(present.plain());
+                continue; // a check may be due
+            }
+            showCondition();
             OptionalLong question = conversation.takeQuestion();
             if (question.isPresent()) {
                 present.answer(question.getAsLong(), conversation.presences());
@@ -401,6 +430,31 @@ final class PostgresSession implements Runnable {
             } else if (!sendTexts(present) && !answerOne(present) && inbox.isEmpty() && !getReady(present)) {
                 conversation.heard(present.await(conversation.wakeAt() - time.nanos()));
             }
+        }
+    }
+
+    private Reply execute(SessionConnection present, Request request) throws SQLException, RefusedException {
+        if (request instanceof Request.Begin) {
+            Set<LockId> elsewhere = neighbours.held(present.plain(), request.locks());
+            if (!elsewhere.isEmpty()) {
+                return new Reply.HeldElsewhere(elsewhere);
+            }
+        }
+        try {
+            Reply reply = present.requests().execute(request);
+            Optional<Problem> met = present.requests().takeObstacle();
+            if (met.isPresent()) {
+                obstacle.met(met.get(), time.nanos());
+            } else if (request instanceof Request.Run && conversation.isAnnouncing()) {
+                obstacle.overcome();
+                showCondition();
+            }
+            return reply;
+        } catch (SQLException e) {
+            if (!Problems.isOfConnection(e) && !request.locks().isEmpty()) {
+                obstacle.met(Problems.of(e, connector.where()), time.nanos());
+            }
+            throw e;
         }
     }
 
@@ -424,12 +478,14 @@ final class PostgresSession implements Runnable {
         if (!shared.equals(lastShared)) {
             lastShared = shared;
             shared.ifPresent(problem -> LOG.log(System.Logger.Level.WARNING, "node " + node.name() + ": " + problem));
-            become(ready());
         }
     }
 
-    private Condition ready() {
-        return new Condition(Condition.Phase.READY, lastShared);
+    /** Shows the condition of a connected node. */
+    private void showCondition() {
+        become(obstacle.condition(conversation.runsKeys())
+                .orElse(new Condition(
+                        Condition.Phase.READY, neighbours.problem().or(() -> lastShared))));
     }
 
     private void become(Condition next) {
@@ -496,7 +552,7 @@ final class PostgresSession implements Runnable {
             lastLogged = problem.code();
             LOG.log(System.Logger.Level.WARNING, "node " + node.name() + ": " + problem);
         }
-        become(refused ? Condition.refused(problem) : Condition.connecting(problem));
+        become(Problems.conditionOf(problem));
         pause(refused && !Problems.mayPass(problem) ? PostgresBounds.REFUSED_RETRY_NANOS : retry);
         retry = Math.min(PostgresBounds.LONGEST_RETRY_NANOS, retry * 2);
     }

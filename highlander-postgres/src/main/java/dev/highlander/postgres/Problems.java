@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -132,6 +133,34 @@ final class Problems {
                         + " application name.");
     }
 
+    private static final String ONE_SERVICE =
+            "Give all nodes of a namespace the same lock service: PostgresLocks (--postgres)"
+                    + " or JdbcLocks (--jdbc).";
+
+    static Problem besideTables(String node) {
+        return new Problem(
+                "BESIDE_TABLES",
+                "The node " + node
+                        + " keeps its keys in tables of this database, and this node in advisory locks, so a key"
+                        + " that both claim may run twice.",
+                ONE_SERVICE);
+    }
+
+    static Problem heldInTables(Key key, String node) {
+        return new Problem(
+                "HELD_IN_TABLES",
+                "The key " + key + " does not start here, because the node " + node
+                        + " holds it in the table highlander_key.",
+                ONE_SERVICE);
+    }
+
+    static Problem tablesUnreadable(SQLException e) {
+        return new Problem(
+                "TABLES_UNREADABLE",
+                "This node can't see whether JdbcLocks holds its keys in the table highlander_key: " + message(e),
+                ONE_SERVICE);
+    }
+
     static Problem lockGone() {
         return new Problem(
                 "LOCK_GONE",
@@ -243,11 +272,7 @@ final class Problems {
                         "Postgres at " + where + " refuses a function that Highlander needs: " + said,
                         "On Aurora, set rds.logical_replication=1 in the cluster's parameter group and restart it. Elsewhere,"
                                 + " see the server's log.");
-            case "55P03" ->
-                new Problem(
-                        "LEDGER_LOCKED",
-                        "Somebody has locked the ledger, so no key can be taken or given back: " + said,
-                        "End what has locked it, such as VACUUM FULL or ALTER TABLE, or what that itself waits for.");
+            case "55P03" -> LedgerProblems.locked(said);
             // The driver tells the server which zone the JVM is in.
             case "22023" ->
                 said.contains("TimeZone")
@@ -414,6 +439,11 @@ final class Problems {
     static boolean mayPass(Problem problem) {
         return List.of("IN_RECOVERY", "READ_ONLY", "CONNECTION_REFUSED", "TOO_MANY_CONNECTIONS")
                 .contains(problem.code());
+    }
+
+    /** The condition of a node that has this problem and runs nothing. */
+    static Condition conditionOf(Problem problem) {
+        return isRefusal(problem) ? Condition.refused(problem) : Condition.connecting(problem);
     }
 
     /** Whether somebody has to correct something first. Otherwise the node soon tries again. */

@@ -16,6 +16,9 @@ sealed interface Reply {
     /** To a begin: the token of each lock that this session holds. */
     record Began(Map<LockId, Long> tokens) implements Reply {}
 
+    /** To a begin: no term has begun, because another lock service holds the keys of these locks. */
+    record HeldElsewhere(Set<LockId> locks) implements Reply {}
+
     /** To a run, a clean or an unlock: the locks for which it was done. */
     record Did(Set<LockId> locks) implements Reply {}
 

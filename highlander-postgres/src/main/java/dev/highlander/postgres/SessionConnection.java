@@ -84,6 +84,11 @@ final class SessionConnection {
         return notes;
     }
 
+    /** For statements that are not prepared once in a session. */
+    Connection plain() {
+        return connection;
+    }
+
     String channel() {
         return channel;
     }

@@ -120,11 +120,13 @@ final class Sql {
             + "l.objid::bigint, (l.classid::bigint << 2) | l.objsubid::bigint) >> 24) filter (where " + OURS
             + "), 0) = ?::bigint, current_setting('transaction_read_only')::bool, " + TAKEN_PLACES;
 
-    static final String BEAT = CHECKS + " from pg_locks l";
+    static final String BEAT = beat(false, "");
 
-    /** It writes to the log, so where commits wait for a standby, its reply does too. */
-    static final String SYNCHRONOUS_BEAT =
-            CHECKS + ", pg_logical_emit_message(true, 'highlander', 'beat') from pg_locks l";
+    /** A check with {@code more} columns. A synchronous one writes to the log, so it waits for the standbys as commits do. */
+    static String beat(boolean synchronous, String more) {
+        return CHECKS + more + (synchronous ? ", pg_logical_emit_message(true, 'highlander', 'beat')" : "")
+                + " from pg_locks l";
+    }
 
     // Admission.
 

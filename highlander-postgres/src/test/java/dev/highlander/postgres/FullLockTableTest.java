@@ -88,7 +88,8 @@ final class FullLockTableTest {
         statement.execute("select count(pg_advisory_unlock(i)) from generate_series(1, 4) i");
         awaitChecks(locks);
         assertThat(relay.isRunning()).as("with some places left").isTrue();
-        assertThat(locks.condition()).isEqualTo(Condition.ready());
+        assertThat(locks.condition().phase()).isEqualTo(Condition.Phase.READY);
+        assertThat(locks.condition().problem()).map(Condition.Problem::code).contains("LOCK_TABLE_FULL");
         await("what it got of a batch that failed is given back")
                 .atMost(Nodes.PATIENCE)
                 .until(() -> lockedByNodes() == 1);

@@ -33,7 +33,7 @@ final class RoundTripsTest {
     /** So long that no check comes in between. */
     private static final Lease LEASE = Lease.of(Duration.ofMinutes(20));
     /** No key waits for them. */
-    private static final Set<String> BESIDES = Set.of(Sql.BEAT, Sql.ANSWER, Sql.HOLDER, Sql.ASK);
+    private static final Set<String> BESIDES = Set.of(Sql.ANSWER, Sql.HOLDER, Sql.ASK);
 
     private final Nodes nodes = new Nodes();
     private final List<String> executed = new CopyOnWriteArrayList<>();
@@ -115,11 +115,16 @@ final class RoundTripsTest {
                         withoutLocks.set(arguments[1].equals("{}"));
                     } else if (method.getName().startsWith("execute")
                             && !withoutLocks.get()
+                            && !isCheck(sql)
                             && !BESIDES.contains(sql)) {
                         executed.add(nameOf(sql));
                     }
                     return call(statement, method, arguments);
                 });
+    }
+
+    private static boolean isCheck(String sql) {
+        return sql.startsWith("select not pg_is_in_recovery()");
     }
 
     private static Object call(Object of, Method method, Object[] arguments) throws Throwable {

@@ -148,7 +148,7 @@ final class TrapsTest {
             assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(flag(statement, "select (" + held + ") <= 150")).isTrue();
-            assertThat(locks.condition()).isEqualTo(Condition.ready());
+            assertThat(locks.condition().phase()).isEqualTo(Condition.Phase.READY);
             assertThat(flag(statement, "select bool_and(pg_try_advisory_lock(i)) from generate_series(1, 20) i"))
                     .as("another session's locks")
                     .isTrue();
@@ -195,7 +195,7 @@ final class TrapsTest {
             }
 
             assertThat(keeper.holds).hasSizeBetween(200, 320);
-            assertThat(three).allMatch(locks -> locks.condition().equals(Condition.ready()));
+            assertThat(three).allMatch(locks -> locks.condition().phase() == Condition.Phase.READY);
             keeper.end();
         }
     }
