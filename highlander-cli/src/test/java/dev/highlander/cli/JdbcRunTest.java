@@ -127,6 +127,31 @@ class JdbcRunTest {
     }
 
     @Test
+    void a_database_in_memory_gets_a_warning_and_its_tables_go_into_the_named_schema() throws Exception {
+        giveDriver();
+        // The useless table in the default schema would stop a node that looks there.
+        String onlyThere =
+                "jdbc:h2:mem:keys;INIT=create schema if not exists locks\\;create table if not exists highlander_node()";
+        Wrapper run = highlander(
+                "run",
+                "--key",
+                "job",
+                "--jdbc",
+                onlyThere,
+                "--jdbc-schema",
+                "locks",
+                "--drivers",
+                drivers.toString(),
+                "--",
+                "true");
+
+        assertThat(run.await()).as(run.toString()).isZero();
+        assertThat(run.err())
+                .filteredOn(line -> line.contains("in the memory of this process"))
+                .hasSize(1);
+    }
+
+    @Test
     void a_missing_driver_is_told_with_the_place_for_it() throws Exception {
         Wrapper run = run("node-a", "true");
 

@@ -9,6 +9,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,21 @@ class OtherDatabaseTest {
                 .holder(Key.of("relay"))
                 .toCompletableFuture()
                 .get(2, TimeUnit.MINUTES);
+    }
+
+    @Test
+    void a_property_names_the_schema_of_the_tables() {
+        DataSource database = pool("jdbc:h2:mem:schemas;INIT=create schema if not exists locks");
+        application(database)
+                .withPropertyValues("highlander.locks=jdbc", "highlander.jdbc.schema=locks")
+                .run(application -> {
+                    assertThat(ran.next()).isEqualTo("relay began");
+                    try (Connection connection = database.getConnection();
+                            ResultSet table = connection.getMetaData().getTables(null, null, "HIGHLANDER_KEY", null)) {
+                        assertThat(table.next()).isTrue();
+                        assertThat(table.getString("TABLE_SCHEM")).isEqualTo("LOCKS");
+                    }
+                });
     }
 
     @Test

@@ -12,7 +12,6 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -68,21 +67,24 @@ record JdbcPlace(
         if (schema != null) {
             builder.schema(schema);
         }
-        privacy().ifPresent(warning -> System.getLogger("dev.highlander.cli").log(Level.WARNING, "{0}", warning));
         return (notReplicated ? builder.notReplicated() : builder).connect();
     }
 
-    /** A warning if other nodes can't see this database. */
-    Optional<String> privacy() {
+    /** A warning if other nodes can't see this database, or if Highlander is not tested on it. */
+    Optional<String> warning() {
+        String remedy = " runs its own copy. Give --jdbc the URL of a server that all nodes reach, or use --local.";
         if (IN_MEMORY.matcher(url).lookingAt()) {
             return Optional.of(
-                    "The database " + directory + " is in the memory of this process, so each process runs its"
-                            + " own copy. Give --jdbc the URL of a server that all nodes reach, or use --local.");
+                    "The database " + directory + " is in the memory of this process, so each process" + remedy);
         }
-        return IN_A_FILE.matcher(url).lookingAt()
-                ? Optional.of("The database " + directory + " is a file of this machine, so each machine runs its own"
-                        + " copy. Give --jdbc the URL of a server that all nodes reach, or use --local.")
-                : Optional.empty();
+        if (IN_A_FILE.matcher(url).lookingAt()) {
+            return Optional.of("The database " + directory + " is a file of this machine, so each machine" + remedy);
+        }
+        if (url.startsWith("jdbc:oracle:") || url.startsWith("jdbc:sqlserver:")) {
+            return Optional.of(
+                    "Highlander is not tested on Oracle and SQL Server. Try a failover before you rely on it.");
+        }
+        return Optional.empty();
     }
 
     @Override

@@ -288,6 +288,7 @@ public final class PlaceOptions implements Settings.Aware {
         if (place.hasPassword()) {
             refuseVisible("jdbc", "HIGHLANDER_JDBC or into a file that --config names");
         }
+        place.warning().ifPresent(settings::warn);
         return place;
     }
 
