@@ -18,6 +18,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class CostTest {
     /** The number of statements after which the rate is computed. An idle node repeats them once in each lease. */
-    private static final int COUNTED = 16;
+    private static final int COUNTED = 20;
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -130,17 +131,19 @@ final class CostTest {
 
     /** Connections that count what is executed on them. */
     private static DataSource counting(String url, AtomicLong statements) {
+        Watch count = (method, reply) -> {
+            if (method.startsWith("execute")) {
+                statements.incrementAndGet();
+            }
+            return reply;
+        };
         return proxy(DataSource.class, new Object(), (name, result) -> {
             if (name.equals("getConnection")) {
                 return proxy(Connection.class, DriverManager.getConnection(url), (method, made) -> {
-                    return made instanceof PreparedStatement statement
-                            ? proxy(PreparedStatement.class, statement, (executed, reply) -> {
-                                if (executed.startsWith("execute")) {
-                                    statements.incrementAndGet();
-                                }
-                                return reply;
-                            })
-                            : made;
+                    if (made instanceof PreparedStatement statement) {
+                        return proxy(PreparedStatement.class, statement, count);
+                    }
+                    return made instanceof Statement statement ? proxy(Statement.class, statement, count) : made;
                 });
             }
             return false; // it wraps nothing

@@ -89,7 +89,6 @@ final class ExploreImage extends Image {
                     "TableProtocol.readFreeAt",
                     "Run.takesFrom",
                     "Flight.limit",
-                    "Setback.retryAt",
                     "Contest.leftUntil" -> due((Long) value);
             // The protocol plans its next event by what the machine had slept at the last one.
             case "TableProtocol.now" -> write((node.leap() - ((Moment) value).leap()) / node.step());
@@ -98,6 +97,7 @@ final class ExploreImage extends Image {
             case "TableProtocol.failures" ->
                 write(Math.min((Integer) value, 2)); // the next pause ends at the next step
             case "Setbacks.byKind" -> setbacks((Map<?, ?>) value);
+            case "Setback.retryAt" -> due((Long) value + ExploreNode.LEASE.nanos()); // it is forgotten then
             case "Setback.failures" -> write(Math.min((Integer) value, 2));
             case "TableProtocol.holds" -> any(((Map<?, ?>) value).values());
             case "Tenure.id", "Child.hold" -> write(holds.computeIfAbsent(value, hold -> holds.size()));
