@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** A node with advisory locks started a key that a node with tables ran on the same database. */
 @Tag("thorough")
@@ -71,11 +70,8 @@ class AdvisoryLocksBesideTablesTest {
     @Test
     void a_key_waits_while_a_living_node_holds_it_in_the_tables() throws Exception {
         execute("create schema other; set search_path = other;" + JdbcSchema.sql("postgres", STEADY));
-        PGSimpleDataSource source = new PGSimpleDataSource();
-        source.setUrl(server.url(database));
-        source.setCurrentSchema("other");
         Locks tables = JdbcLocks.builder()
-                .dataSource(source)
+                .url(server.url(database) + "&currentSchema=other")
                 .lease(STEADY)
                 .node(Node.named("tables"))
                 .connect();
@@ -96,7 +92,7 @@ class AdvisoryLocksBesideTablesTest {
         open.push(advisory.listen(condition -> condition
                 .problem()
                 .filter(problem -> problem.code().equals("HELD_IN_TABLES"))
-                .ifPresent(named::complete))::close);
+                .ifPresent(named::complete)));
         start(advisory, "relay");
         start(advisory, "left");
         start(advisory, "free");
