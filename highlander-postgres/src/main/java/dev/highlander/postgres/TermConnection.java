@@ -117,7 +117,7 @@ final class TermConnection {
         synchronized (tied) { // no cut before all watches are known
             Future<?> looks = WATCH.scheduleWithFixedDelay(tied::look, LOOK_MILLIS, LOOK_MILLIS, MILLISECONDS);
             tied.watches.add(() -> looks.cancel(false));
-            tied.watches.add(term.onStop(why -> tied.stopping()));
+            tied.watches.add(term.onStop(why -> tied.look()));
         }
         tied.look();
         return tied;
@@ -251,14 +251,6 @@ final class TermConnection {
                             + " still take effect.",
                     "08003",
                     cause);
-        }
-    }
-
-    /** Holds back the child's interrupt while a statement is being cancelled, because the next term may begin when the child ends. */
-    private void stopping() {
-        look();
-        if (isCut() && !calls.isEmpty()) {
-            cancelled.join();
         }
     }
 
