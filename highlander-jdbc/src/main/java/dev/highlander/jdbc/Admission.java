@@ -135,7 +135,7 @@ final class Admission {
             if (!Errors.isRefused(e)) {
                 throw e;
             }
-            throw new RefusedException(Problems.noTables(dialect.database(), why));
+            throw new RefusedException(Problems.noTables(dialect.database(), identity.schema(), why));
         }
     }
 

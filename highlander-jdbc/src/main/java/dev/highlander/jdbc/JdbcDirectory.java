@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +90,7 @@ public final class JdbcDirectory {
             if (Errors.isRefused(e)) {
                 return Map.of();
             }
-            throw new UnavailableException(Problems.unreadable(e, connector.where()), e);
+            throw new UnavailableException(Problems.of(e, connector.where()), e);
         }
     }
 
@@ -105,7 +106,7 @@ public final class JdbcDirectory {
             throws InterruptedException {
         try (Connection connection = connector.open()) {
             Statements statements = on(connection);
-            List<Row> rows = rows(statements, namespace);
+            List<Row> rows = firstRows(statements, namespace);
             while (true) {
                 readBeats(statements);
                 if (!rows.stream().allMatch(row -> beats.containsKey(row.run))) {
@@ -123,7 +124,7 @@ public final class JdbcDirectory {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             }
         } catch (SQLException e) {
-            throw new UnavailableException(Problems.unreadable(e, connector.where()), e);
+            throw new UnavailableException(Problems.of(e, connector.where()), e);
         }
     }
 
@@ -145,6 +146,18 @@ public final class JdbcDirectory {
 
     private static long deadAfter(Lease lease) {
         return new TableRules(lease).deadAfter(lease.nanos());
+    }
+
+    private List<Row> firstRows(Statements statements, Namespace namespace) throws SQLException {
+        try {
+            return rows(statements, namespace);
+        } catch (SQLException e) {
+            if (!Errors.isRefused(e)) {
+                throw e;
+            }
+            Set<String> schemas = statements.dialect().hasSchemas() ? statements.schemasWithTables() : Set.of();
+            throw new UnavailableException(Problems.unreadable(e, connector.where(), schemas), e);
+        }
     }
 
     private static List<Row> rows(Statements statements, Namespace namespace) throws SQLException {

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** What can stand in the way of a node, and what to do about it. */
 final class Problems {
@@ -61,7 +62,7 @@ final class Problems {
                 new Problem(
                         "LOCKED",
                         "Another transaction locks rows or tables of Highlander at " + where + said,
-                        "Commit or end that transaction. This node tries again by itself.");
+                        "Commit or end that transaction, or find out why commits stall. This node tries again by itself.");
             case REFUSED ->
                 new Problem(
                         "STATEMENT_REFUSED",
@@ -103,7 +104,7 @@ final class Problems {
                         + " server does not tell when it was started, so a failover would go unnoticed: " + why + ".",
                 switch (dialect) {
                     case ORACLE -> "Grant this user select on sys.v_$database and sys.gv_$instance.";
-                    case H2, HSQLDB -> "Create the schema, and let this user create the table highlander_here in it.";
+                    case H2, HSQLDB -> "Let this user create the table highlander_here, or read it.";
                     default ->
                         "Keep keys elsewhere. Azure SQL Database, TiDB, CockroachDB and other servers that only speak its"
                                 + " protocol are not supported.";
@@ -116,7 +117,7 @@ final class Problems {
                 "Highlander's tables are in the schema " + String.join(", ", schemas)
                         + ", which this node does not use or"
                         + " may not read. With a second set of tables, two copies could run.",
-                "Name that schema with " + SCHEMA_SETTING + ", and grant this user its use and " + GRANTS
+                "Name that schema with " + SCHEMA_SETTING + ", and grant this user usage on it and " + GRANTS
                         + ". For an application that is apart on purpose, name a schema of its own.");
     }
 
@@ -173,23 +174,32 @@ final class Problems {
                 "Look for locks, load and network faults there. This node tries again by itself.");
     }
 
-    static Problem noTables(String database, SQLException e) {
+    static Problem noSchema(String schema) {
+        return new Problem(
+                "NO_SCHEMA",
+                "The schema " + schema + " does not exist, or this user may not see it.",
+                "Create it, or correct its name in " + SCHEMA_SETTING + ". Upper and lower case differ.");
+    }
+
+    static Problem noTables(String database, @Nullable String schema, SQLException e) {
         return new Problem(
                 "TABLES_MISSING",
                 "The tables of Highlander can't be read, and this user can't create them: " + text(e) + ".",
                 "Execute the SQL that \"highlander schema --database " + database + "\" prints, or JdbcSchema.sql(\""
-                        + database + "\") returns. Grant this user select, insert, update and delete on these tables.");
+                        + database + "\") returns" + (schema == null ? "" : ", in the schema " + schema)
+                        + ". Grant this user usage on their schema, and " + GRANTS + ".");
     }
 
-    /** For somebody who only looks. */
-    static Problem unreadable(SQLException e, String where) {
-        Problem problem = of(e, where);
-        return problem.code().equals("STATEMENT_REFUSED")
-                ? new Problem(
-                        "TABLES_UNREADABLE",
-                        "The tables of Highlander at " + where + " can't be read: " + text(e) + ".",
-                        "The first node creates them. If they are there, grant this user select on them.")
-                : problem;
+    /** For somebody who only looks. {@code schemas} are those that have the tables. */
+    static Problem unreadable(SQLException e, String where, Set<String> schemas) {
+        return new Problem(
+                "TABLES_UNREADABLE",
+                "The tables of Highlander at " + where + " can't be read: " + text(e) + ".",
+                schemas.isEmpty()
+                        ? "The first node creates them. If they are there, grant this user select on them."
+                        : "They are in the schema " + String.join(", ", schemas)
+                                + ". Name it with --jdbc-schema, and grant"
+                                + " this user usage on it and select on the tables.");
     }
 
     static Problem unknownDatabase(String product, List<String> known) {
@@ -247,7 +257,8 @@ final class Problems {
         String message = e instanceof SQLException && e.getMessage() != null
                 ? e.getMessage().strip()
                 : e.toString();
-        String line = message.lines().findFirst().orElse("");
+        // MariaDB's driver names the connection, so each attempt would look like a new problem.
+        String line = message.lines().findFirst().orElse("").replaceFirst("^\\(conn=-?\\d+\\) ", "");
         return line.endsWith(".") ? line.substring(0, line.length() - 1) : line;
     }
 }

@@ -58,7 +58,14 @@ final class Statements {
         for (String each : statements.dialect.limits(statements.lockWaitMillis())) {
             statements.tryToExecute(each);
         }
-        return schema == null ? statements : statements.in(statements.asStored(schema));
+        if (schema == null) {
+            return statements;
+        }
+        String stored = statements.asStored(schema);
+        if (!statements.exists(stored)) {
+            throw new RefusedException(Problems.noSchema(schema));
+        }
+        return statements.in(stored);
     }
 
     /** The reply limit is kept by whoever closes the connection. This one ends the thread if that fails. */
@@ -91,6 +98,23 @@ final class Statements {
         return name.matches("[a-z_][a-z0-9_]*") && connection.getMetaData().storesUpperCaseIdentifiers()
                 ? name.toUpperCase(Locale.ROOT)
                 : name;
+    }
+
+    /** The drivers of MySQL and MariaDB list a schema as a catalog, unless they are told otherwise. */
+    private boolean exists(String schema) throws SQLException {
+        DatabaseMetaData catalog = connection.getMetaData();
+        return lists(catalog.getSchemas(), schema) || (!dialect.hasSchemas() && lists(catalog.getCatalogs(), schema));
+    }
+
+    private static boolean lists(ResultSet names, String name) throws SQLException {
+        try (names) {
+            while (names.next()) {
+                if (name.equals(names.getString(1))) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     /** The schemas of this database that have Highlander's tables, as far as this user may see them. */

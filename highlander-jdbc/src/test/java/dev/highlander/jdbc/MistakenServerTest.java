@@ -77,6 +77,12 @@ final class MistakenServerTest {
                 .isEqualTo("REFUSED AUTHENTICATION");
     }
 
+    @Test
+    void the_same_error_on_another_connection_is_the_same_problem() {
+        assertThat(Problems.of(new SQLException("(conn=9) Unknown database", "42000", 1049), "db"))
+                .isEqualTo(Problems.of(new SQLException("(conn=10) Unknown database", "42000", 1049), "db"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "MySQL's max_user_connections, 42000, 1226, CONNECTING TOO_MANY_CONNECTIONS",

@@ -1,6 +1,7 @@
 package dev.highlander.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Condition;
@@ -49,6 +50,16 @@ final class SecondAuthorityTest {
                     .containsExactly(Key.of("relay"));
             relay.end();
         }
+    }
+
+    @Test
+    void a_misspelt_schema_is_named_and_so_is_a_forgotten_one() throws Exception {
+        Administrator.execute(Nodes.settled(url), "create schema green");
+        try (JdbcLocks locks = JdbcLocks.builder().url(url).schema("gren").connect()) {
+            assertThat(Nodes.awaitProblem(locks, "NO_SCHEMA").phase()).isEqualTo(Phase.REFUSED);
+        }
+        assertThatThrownBy(() -> new JdbcDirectory(green).read(Namespace.DEFAULT))
+                .hasMessageContaining("They are in the schema public.");
     }
 
     @ParameterizedTest
