@@ -45,6 +45,9 @@ final class Connections extends TCP {
     /** How long the last messages to or from a member that leaves may take. */
     private static final long LAST_MESSAGES_MILLIS = 500;
 
+    /** Frames up to this size are not counted, because the buffers of their connection are larger. */
+    private static final int SMALL_FRAME_BYTES = 8192;
+
     static {
         ClassConfigurator.addProtocol(ID, Connections.class);
     }
@@ -56,6 +59,8 @@ final class Connections extends TCP {
     private final Map<Address, Queue<byte[]>> waiting = new HashMap<>(); // guarded by itself
 
     private volatile Collection<Address> present = List.of();
+
+    private final Guests guests = new Guests(this::isMember);
 
     /** The socket that accepts connections. */
     private volatile @Nullable ServerSocket port;
@@ -79,9 +84,26 @@ final class Connections extends TCP {
 
     @Override
     public void receive(Address sender, DataInput in, int length) throws Exception {
+        boolean isLarge = length > SMALL_FRAME_BYTES;
+        if (isLarge) {
+            guests.sends(sender, length).forEach(Connections::close);
+        }
         byte[] frame = new byte[length];
         in.readFully(frame);
+        if (isLarge) {
+            guests.sends(sender, 0).forEach(Connections::close);
+        }
         receive(sender, frame, 0, length);
+    }
+
+    @Override
+    public void connectionEstablished(Connection connection) {
+        super.connectionEstablished(connection);
+        guests.connected(connection.peerAddress(), connection).forEach(Connections::close);
+    }
+
+    private boolean isMember(Address peer) {
+        return present.contains(peer) || (peer instanceof PhysicalAddress address && is_member.test(address));
     }
 
     @Override
@@ -235,7 +257,7 @@ final class Connections extends TCP {
 
     private void closeOthers() {
         srv.forAllConnections((to, connection) -> {
-            if (!present.contains(to) && !is_member.test((PhysicalAddress) to)) {
+            if (!isMember(to)) {
                 close(connection);
             }
         });

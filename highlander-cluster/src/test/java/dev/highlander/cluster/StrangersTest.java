@@ -8,11 +8,15 @@ import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,15 +24,21 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.jgroups.JChannel;
+import org.jgroups.Version;
+import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Sends random bytes, requests of another protocol, and messages with a wrong secret to the ports of a cluster. The cluster
@@ -132,6 +142,62 @@ class StrangersTest {
 
     private void assertBothNamedAStranger() {
         assertThat(logged.texts).filteredOn(line -> line.contains("[STRANGER]")).hasSize(2);
+    }
+
+    /** Connects as JGroups does, and begins a frame of that size unless it is 0. */
+    private Socket beginFrame(int from, int bytes) throws IOException {
+        Socket socket = new Socket(HERE, ports.get(0));
+        opened.add(socket);
+        IpAddress address = new IpAddress(HERE, from);
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+        out.writeBytes("bela");
+        out.writeShort(Version.version);
+        out.writeShort(address.serializedSize());
+        address.writeTo(out);
+        if (bytes > 0) {
+            out.writeInt(bytes);
+        }
+        out.flush();
+        return socket;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 1000000", "150, 0"})
+    void many_unfinished_frames_or_idle_connections_lose_the_oldest_and_no_member(int count, int bytes)
+            throws Exception {
+        String secret = "a secret of more than sixteen characters";
+        ClusterLocks one = open(0, secret);
+        ClusterLocks other = open(1, secret);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> one.members() == 2 && other.members() == 2);
+        Holder holder = new Holder(other);
+        Hold hold = holder.await();
+
+        // Shortly after each view, all non-members are closed. That could decide one round, but not three in a row.
+        AtomicInteger lastAddress = new AtomicInteger();
+        Callable<Boolean> round = () -> {
+            List<Socket> sockets = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                sockets.add(beginFrame(lastAddress.incrementAndGet(), bytes));
+            }
+            return isClosed(sockets.get(0)) && !isClosed(sockets.get(count - 1));
+        };
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> round.call() && round.call() && round.call());
+
+        assertThat(holder.losses).isEmpty();
+        assertThat(one.members()).isEqualTo(2);
+        holder.claim.withdraw();
+        hold.release();
+    }
+
+    private static boolean isClosed(Socket socket) throws IOException {
+        socket.setSoTimeout(1000);
+        try {
+            return socket.getInputStream().read() < 0;
+        } catch (SocketTimeoutException e) {
+            return false;
+        } catch (SocketException e) {
+            return true;
+        }
     }
 
     @Test
