@@ -343,7 +343,7 @@ final class TableProtocol {
         if (!released.isEmpty()) {
             return new Request.Release(present.id, released);
         }
-        if (recallsLeft > 0) {
+        if (recallsLeft > 0 && allows(Request.Recall.class)) {
             return new Request.Recall();
         }
         if (now.at() >= pollAt && allows(Request.Poll.class)) {
@@ -370,7 +370,7 @@ final class TableProtocol {
         if (now.at() >= countAt && allows(Request.Count.class)) {
             return new Request.Count(present.id);
         }
-        Request take = nextTake(present);
+        Request take = recallsLeft > 0 ? null : nextTake(present);
         if (take != null || open.isEmpty() || now.at() < readFreeAt) {
             return take;
         }
@@ -407,7 +407,7 @@ final class TableProtocol {
         flight = null;
         if (reply instanceof Reply.Undone) {
             pausedUntil = now.at() + rules.poll() / 4;
-            failed(done.request, false);
+            failed(done.request, reply);
             return;
         }
         boolean isTrusted = run != null && run.trust != null;
@@ -418,7 +418,7 @@ final class TableProtocol {
             if (done.request instanceof Request.Leave || (isTrusted && isDelayedAlone(done.request))) {
                 setbacks.failed(done.request, isRefused, now.at());
             }
-            failed(done.request, true);
+            failed(done.request, reply);
             return;
         }
         if (isTrusted || done.request instanceof Request.Beat) {
@@ -478,16 +478,16 @@ final class TableProtocol {
         }
     }
 
-    /** Nothing works without heartbeats and looks. Questions and readings of notes have a limited number of attempts. */
+    /** Nothing works without heartbeats and looks. A question is not asked again. */
     private static boolean isDelayedAlone(Request request) {
         return !(request instanceof Request.Beat
                 || request instanceof Request.Look
-                || request instanceof Request.Question
-                || request instanceof Request.Recall);
+                || request instanceof Request.Question);
     }
 
     /** What is still wanted is sent again in its turn, since it is derived from the state. */
-    private void failed(Request request, boolean isUnknown) {
+    private void failed(Request request, Reply reply) {
+        boolean isUnknown = !(reply instanceof Reply.Undone);
         if (request instanceof Request.Enter enter
                 && run != null
                 && isPresent(enter.run())
@@ -505,8 +505,8 @@ final class TableProtocol {
             beats.putLast(fence.run());
         } else if (request instanceof Request.Question question && isUnknown) {
             answer(question.number(), new Reply.None());
-        } else if (request instanceof Request.Recall) {
-            recallsLeft--;
+        } else if (request instanceof Request.Recall && !(reply instanceof Reply.Refused)) {
+            recallsLeft--; // a lock on the table does not count: it passes, and a pause may be behind it
         } else if (request instanceof Request.Say) {
             texts.failed();
         }

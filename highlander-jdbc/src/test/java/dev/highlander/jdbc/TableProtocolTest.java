@@ -111,6 +111,21 @@ final class TableProtocolTest {
     }
 
     @Test
+    void locked_notes_are_waited_for_because_a_key_may_be_paused() {
+        failure = new Reply.Refused();
+        lost = request -> request instanceof Request.Recall;
+        on(new Event.Recall());
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        assertThat(all(Action.Grant.class)).isEmpty();
+        assertThat(protocol.isReady()).isFalse();
+
+        lost = request -> false;
+        pass(L);
+        assertThat(all(Action.Grant.class)).hasSize(1);
+    }
+
+    @Test
     void a_node_costs_the_same_with_one_key_and_with_thousands() {
         for (int i = 0; i < 2_000; i++) {
             on(new Event.Claim(i, "key-" + i, "key"));
