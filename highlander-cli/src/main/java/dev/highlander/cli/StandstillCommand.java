@@ -98,7 +98,8 @@ abstract class StandstillCommand extends RequestCommand {
                     "Nodes forget this when they restart"
                             + (where.isCluster()
                                     ? ", as in every peer cluster."
-                                    : ". With a ledger they remember it."));
+                                    : ". They remember it with a ledger and its table highlander_notes,"
+                                            + " which \"highlander schema\" prints."));
         }
         return ExitStatus.OK;
     }

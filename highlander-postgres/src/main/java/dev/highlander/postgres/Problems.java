@@ -258,7 +258,7 @@ final class Problems {
                 new Problem(
                         "PRIVILEGE",
                         "The role lacks a privilege: " + said,
-                        "Grant it; Highlander needs CONNECT on the database and no more.");
+                        "Grant it; Highlander needs CONNECT on the database, and with a ledger the use of its tables.");
             case "53300" ->
                 new Problem(
                         "TOO_MANY_CONNECTIONS",

@@ -304,7 +304,7 @@ class ProblemsTest {
             28000 | AUTHENTICATION       | Check user and password, and the server's pg_hba.conf.
             08004 | AUTHENTICATION       | Give the password that the server asks for, or an sslmode that it speaks; see its pg_hba.conf.
             3D000 | NO_DATABASE          | Create the database or correct its name in the URL.
-            42501 | PRIVILEGE            | Grant it; Highlander needs CONNECT on the database and no more.
+            42501 | PRIVILEGE            | Grant it; Highlander needs CONNECT on the database, and with a ledger the use of its tables.
             53300 | TOO_MANY_CONNECTIONS | Raise max_connections, or the role's CONNECTION LIMIT; each node needs one connection.
             53200 | LOCK_TABLE_FULL      | Raise max_locks_per_transaction (the table holds it times max_connections) and restart the server, or run fewer keys.
             54000 | NOTIFY_QUEUE_FULL    | End the session that listens and has been in one transaction for the longest time; the queue can't be emptied before.
