@@ -117,6 +117,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Kills the child. One that was never asked to end still has its hooks run. */
     void kill(StopReason why) {
+        term.kill();
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
         if (!hooks.isEmpty()) {
             new StopHooks(spec.id(), time, hooks, why, () -> {}).start();

@@ -27,6 +27,7 @@ final class HeldTerm implements Term {
 
     private @Nullable StopReason stopping;
     private volatile boolean over;
+    private volatile boolean killed;
     private volatile @Nullable URI address;
     private volatile Runnable whenPublished = () -> {};
     private volatile long progressedAt = Long.MIN_VALUE;
@@ -81,6 +82,15 @@ final class HeldTerm implements Term {
     @Override
     public boolean isHeld() {
         return !over && time.nanos() < hold.deadBy();
+    }
+
+    @Override
+    public boolean isKilled() {
+        return killed;
+    }
+
+    void kill() {
+        killed = true;
     }
 
     @Override

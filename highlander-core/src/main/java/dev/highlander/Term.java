@@ -42,6 +42,11 @@ public interface Term {
      */
     boolean isHeld();
 
+    /** Whether the child's grace is over, so that it may no longer finish its step. The key may still be ours. */
+    default boolean isKilled() {
+        return false;
+    }
+
     /** For how long the key is ours even if no further check is confirmed; zero when it is not, or not for certain. */
     Duration remaining();
 

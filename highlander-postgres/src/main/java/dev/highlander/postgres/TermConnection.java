@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +88,7 @@ final class TermConnection {
     private final Term term;
     private final boolean detached;
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean killSeen = new AtomicBoolean();
     private final List<Subscription> watches = new CopyOnWriteArrayList<>();
 
     /** Completes when the server has ended the statement, or when the time for that is over. */
@@ -260,6 +262,10 @@ final class TermConnection {
             cut();
         } else {
             certainUntilMillis = System.currentTimeMillis() + remaining.toMillis();
+        }
+        // Only a call that the kill finds is cut. The child may still clean up, because it has its key.
+        if (term.isKilled() && !killSeen.getAndSet(true) && !calls.isEmpty()) {
+            cut();
         }
     }
 

@@ -11,6 +11,8 @@ import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.FakeLocks.FakeHold;
 import dev.highlander.time.Time;
@@ -44,6 +46,7 @@ class StatementOutlivesTermTest {
     private enum End {
         LOST,
         LOST_IN_AN_ORDERLY_STOP,
+        GRACE_IS_OVER,
         /** The lease is over before the node notices anything. */
         PROCESS_WAS_FROZEN
     }
@@ -66,6 +69,7 @@ class StatementOutlivesTermTest {
                 singleton.stepDown(Duration.ofMinutes(5));
                 hold.lose(Loss.DISCONNECTED);
             }
+            case GRACE_IS_OVER -> singleton.stepDown(Duration.ofMinutes(5));
             case PROCESS_WAS_FROZEN -> hold.deadBy(Time.system().nanos() - 1);
         }
 
@@ -110,11 +114,12 @@ class StatementOutlivesTermTest {
 
     private FakeHold start(TermTask task) {
         Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
-        singleton = highlander.start(KEY, highlander.task("accounts", term -> {
+        ChildSpec child = highlander.task("accounts", term -> {
             if (count("*") == 0 && !failure.isDone()) { // not again after a restart
                 task.run(term);
             }
-        }));
+        });
+        singleton = highlander.start(KEY, child.shutdown(Shutdown.grace(Duration.ofSeconds(1))));
         await().atMost(PATIENCE).until(() -> locks.waiting(KEY) == 1);
         FakeHold hold = locks.grant(KEY);
         await().atMost(PATIENCE).until(() -> count("*") == 1);
