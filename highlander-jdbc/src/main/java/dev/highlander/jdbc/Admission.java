@@ -113,8 +113,8 @@ final class Admission {
             server = createTables(e);
         }
         if (identity.lease().nanos() > server.longestLease()) {
-            throw new RefusedException(
-                    Problems.leaseTooLong(identity.lease().length(), Duration.ofNanos(server.longestLease())));
+            throw new RefusedException(Problems.leaseTooLong(
+                    identity.lease().length(), Duration.ofNanos(server.longestLease()), identity.schema()));
         }
         probe();
         return server;

@@ -14,12 +14,12 @@ import java.util.Set;
 final class Errors {
     /** The meaning of an error, with the SQL states and the vendors' numbers that have it. */
     enum Meaning {
-        /** Numbers of MySQL, of SQL Server, and of Oracle. */
-        AUTHENTICATION(Set.of("28"), Set.of(1044, 18452, 18456, 18486, 18487, 18488, 1017, 28000, 28001)),
+        /** Numbers of SQL Server, and of Oracle. */
+        AUTHENTICATION(Set.of("28"), Set.of(18452, 18456, 18486, 18487, 18488, 1017, 28000, 28001)),
         /** Numbers of MySQL, of SQL Server, and of Oracle. */
         TOO_MANY_CONNECTIONS(Set.of("53300"), Set.of(1040, 1203, 1226, 10928, 10929, 17809, 12516, 12519, 12520)),
         /** Numbers of MySQL, and of SQL Server. */
-        NO_DATABASE(Set.of("3D"), Set.of(1049, 4060)),
+        NO_DATABASE(Set.of("3D"), Set.of(1044, 1049, 4060)),
         /** Numbers of MySQL, of SQL Server, of Oracle, and of H2. */
         READ_ONLY(Set.of("25006"), Set.of(1290, 1836, 3906, 16000, 90097)),
         /** The server has ended a wait for a lock. Numbers of SQL Server, of Oracle, and of H2. */

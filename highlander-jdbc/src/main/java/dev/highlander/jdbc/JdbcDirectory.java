@@ -5,6 +5,7 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
+import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -14,13 +15,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Tells who holds which key in the tables of a database, without being a node there. */
 public final class JdbcDirectory {
     private static final long LOOK_MILLIS = 100;
+    /** Leaves time for a URL whose first host is silent. */
+    private static final Duration LOG_IN_LIMIT = Duration.ofSeconds(20);
 
     private final UrlConnector connector;
     private final @Nullable String schema;
@@ -84,13 +89,32 @@ public final class JdbcDirectory {
      * @throws UnavailableException if the database can't be asked
      */
     public Map<String, String> notes(Namespace namespace) {
-        try (Connection connection = connector.open()) {
+        try (Connection connection = open()) {
             return Tables.notes(on(connection), KeyId.of(JdbcLocks.TEXTS, namespace));
         } catch (SQLException e) {
             if (Errors.isRefused(e)) {
                 return Map.of();
             }
             throw new UnavailableException(Problems.of(e, connector.where()), e);
+        }
+    }
+
+    /** Some drivers wait for ever for a server that is frozen. */
+    private Connection open() {
+        LogIns logIns = new LogIns(Time.system(), connector, "directory");
+        try {
+            return logIns.next()
+                    .orTimeout(LOG_IN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            Throwable why = Objects.requireNonNullElse(e.getCause(), e);
+            throw new UnavailableException(
+                    why instanceof TimeoutException
+                            ? Problems.noReply(connector.where(), LOG_IN_LIMIT)
+                            : Problems.of(why, connector.where()),
+                    why);
+        } finally {
+            logIns.close();
         }
     }
 
@@ -104,7 +128,7 @@ public final class JdbcDirectory {
 
     private synchronized List<Held> read(Namespace namespace, ToLongFunction<Lease> patience)
             throws InterruptedException {
-        try (Connection connection = connector.open()) {
+        try (Connection connection = open()) {
             Statements statements = on(connection);
             List<Row> rows = firstRows(statements, namespace);
             while (true) {

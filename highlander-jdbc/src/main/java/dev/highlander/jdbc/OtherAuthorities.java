@@ -57,7 +57,13 @@ final class OtherAuthorities {
         findSchemas();
         if (schemas.size() > 1) {
             for (String schema : schemas) {
-                findInSchema(schema, keys, ownRun, held);
+                try {
+                    findInSchema(schema, keys, ownRun, held);
+                } catch (SQLException e) {
+                    if (Errors.meaningOf(e) != Errors.Meaning.LOCKED) { // a lock over there must not stop this node
+                        throw e;
+                    }
+                }
             }
         }
         if (statements.dialect() == Dialect.POSTGRES) {

@@ -17,6 +17,8 @@ final class Problems {
     private static final Set<String> OUTAGES = Set.of("UNREACHABLE", "NO_REPLY", "READ_ONLY", "DATABASE_ERROR");
 
     private static final String GRANTS = "select, insert, update and delete on Highlander's five tables";
+    private static final String PRINTER = "\"highlander schema --database NAME\"";
+    private static final String RETRIES = " This node tries again by itself.";
     private static final String SCHEMA_SETTING =
             "schema(...) in Java, highlander.jdbc.schema in Spring Boot, or --jdbc-schema";
 
@@ -50,34 +52,32 @@ final class Problems {
                 new Problem(
                         "TOO_MANY_CONNECTIONS",
                         database + " has reached a limit" + said,
-                        "Raise that limit, or make the pools smaller. This node tries again by itself.");
+                        "Raise that limit, or make the pools smaller." + RETRIES);
             case NO_DATABASE ->
                 new Problem(
                         "NO_DATABASE",
                         "The server at " + where + " can't open that database" + said,
-                        "Create the database, or correct its name in the URL. This node tries again by itself.");
+                        "Correct its name in the URL, create it, or grant this user access." + RETRIES);
             case READ_ONLY ->
                 new Problem("READ_ONLY", database + " is read-only" + said, "Connect to the primary server.");
             case LOCKED ->
                 new Problem(
                         "LOCKED",
                         "Another transaction locks rows or tables of Highlander at " + where + said,
-                        "Commit or end that transaction, or find out why commits stall. This node tries again by itself.");
+                        "Commit or end that transaction, or find out why commits stall." + RETRIES);
             case REFUSED ->
                 new Problem(
                         "STATEMENT_REFUSED",
                         database + " refuses a statement" + said,
-                        "Grant this user " + GRANTS + ".");
+                        "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
             case UNREACHABLE ->
                 new Problem(
-                        "UNREACHABLE",
-                        database + " is unreachable" + said,
-                        "Start it, or correct the URL. This node tries again by itself.");
+                        "UNREACHABLE", database + " is unreachable" + said, "Start it, or correct the URL." + RETRIES);
             case UNDONE, DUPLICATE, OTHER ->
                 new Problem(
                         "DATABASE_ERROR",
                         database + " or its driver reports an error" + said,
-                        "Look for the cause in the log of the database. This node tries again by itself.");
+                        "Look for the cause in the log of the database." + RETRIES);
         };
     }
 
@@ -149,7 +149,7 @@ final class Problems {
         return new Problem(
                 "TABLES_UNREADABLE",
                 "This node can't read the table " + table + ", so it misses addresses, moves, drains or pauses.",
-                "Create the table as \"highlander schema\" prints it, and grant this user " + GRANTS + ".");
+                "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
     }
 
     static Problem untested(Dialect dialect) {
@@ -171,7 +171,7 @@ final class Problems {
         return new Problem(
                 "NO_REPLY",
                 "The database at " + where + " sent no reply within " + DurationText.of(limit) + ".",
-                "Look for locks, load and network faults there. This node tries again by itself.");
+                "Look for locks, load and network faults there." + RETRIES);
     }
 
     static Problem noSchema(String schema) {
@@ -185,9 +185,15 @@ final class Problems {
         return new Problem(
                 "TABLES_MISSING",
                 "The tables of Highlander can't be read, and this user can't create them: " + text(e) + ".",
-                "Execute the SQL that \"highlander schema --database " + database + "\" prints, or JdbcSchema.sql(\""
-                        + database + "\") returns" + (schema == null ? "" : ", in the schema " + schema)
-                        + ". Grant this user usage on their schema, and " + GRANTS + ".");
+                "If they exist, grant this user usage on their schema, and " + GRANTS
+                        + ". Otherwise execute the SQL that"
+                        + " \"highlander schema --database " + database + "\" prints, or JdbcSchema.sql(\"" + database
+                        + "\") returns" + (schema == null ? "." : ", in the schema " + schema + "."));
+    }
+
+    /** A program that only looks does not try again. */
+    static Problem ofVisitor(Problem problem) {
+        return new Problem(problem.code(), problem.what(), problem.remedy().replace(RETRIES, ""));
     }
 
     /** For somebody who only looks. {@code schemas} are those that have the tables. */
@@ -223,13 +229,13 @@ final class Problems {
                 "Give it a name, such as jdbc:h2:mem:app.");
     }
 
-    static Problem leaseTooLong(Duration lease, Duration longest) {
+    static Problem leaseTooLong(Duration lease, Duration longest, @Nullable String schema) {
         return new Problem(
                 "LEASE_TOO_LONG",
                 "This node's lease of " + DurationText.of(lease) + " is longer than the tables allow, which is "
                         + DurationText.of(longest) + ".",
-                "Execute \"update highlander_server set longest_lease_ms = " + lease.toMillis()
-                        + "\" while all nodes are stopped, or give this node a shorter lease.");
+                "Execute \"update " + (schema == null ? "" : schema + ".") + "highlander_server set longest_lease_ms = "
+                        + lease.toMillis() + "\" while all nodes are stopped, or give this node a shorter lease.");
     }
 
     static Problem firstWait(Duration wait, Server server, boolean rowsAreLost) {

@@ -6,7 +6,7 @@ import dev.highlander.lock.Condition.Problem;
 public final class UnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    UnavailableException(Problem problem, Exception cause) {
-        super(problem.toString(), cause);
+    UnavailableException(Problem problem, Throwable cause) {
+        super(Problems.ofVisitor(problem).toString(), cause);
     }
 }

@@ -87,7 +87,7 @@ final class MistakenServerTest {
     @CsvSource({
         "MySQL's max_user_connections, 42000, 1226, CONNECTING TOO_MANY_CONNECTIONS",
         "MySQL's unknown database, 42000, 1049, CONNECTING NO_DATABASE",
-        "MySQL's access to the database, 42000, 1044, REFUSED AUTHENTICATION",
+        "MySQL's access to the database, 42000, 1044, CONNECTING NO_DATABASE",
         "MySQL's missing grant, 42000, 1142, REFUSED STATEMENT_REFUSED",
         "Azure's unavailable database, S0001, 40613, CONNECTING UNREACHABLE",
         "the same with X/Open states, 42000, 40613, CONNECTING UNREACHABLE",

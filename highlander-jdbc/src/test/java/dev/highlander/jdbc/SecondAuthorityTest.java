@@ -116,6 +116,17 @@ final class SecondAuthorityTest {
         }
     }
 
+    @Test
+    void a_lock_on_the_other_set_blocks_no_key() throws Exception {
+        createBothSets();
+        try (Connection unfinished = Administrator.leaveUnfinished(url, "lock table highlander_key");
+                JdbcLocks locks = JdbcLocks.connect(green)) {
+            new Claimed(locks, "relay").end();
+
+            assertThat(unfinished.isValid(0)).isTrue();
+        }
+    }
+
     private void createBothSets() throws Exception {
         Administrator.execute(Nodes.settled(url), "create schema green");
         Administrator.execute(green, JdbcSchema.sql("postgres"));

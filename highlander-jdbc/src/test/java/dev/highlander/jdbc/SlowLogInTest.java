@@ -1,19 +1,41 @@
 package dev.highlander.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Namespace;
 import dev.highlander.testkit.ManualTime;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Each log-in takes longer than a request may, as with a URL whose first host is silent. */
+@Execution(ExecutionMode.CONCURRENT)
 final class SlowLogInTest {
+    @Test
+    @Tag("thorough")
+    void is_given_up_by_a_program_that_only_looks() throws IOException {
+        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            JdbcDirectory directory =
+                    new JdbcDirectory("jdbc:postgresql://127.0.0.1:" + frozen.getLocalPort() + "/app?sslmode=disable");
+
+            assertThatThrownBy(() -> directory.read(Namespace.DEFAULT))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageEndingWith("network faults there. [NO_REPLY]");
+        }
+    }
+
     @Test
     void serves_a_later_request() {
         CountDownLatch first = new CountDownLatch(1);
