@@ -86,10 +86,10 @@ final class JdbcProxy implements InvocationHandler {
             throws SQLException {
         String name = method.getName();
         if (name.equals("equals")) {
-            return arguments != null && self == arguments[0];
+            return arguments != null && standsForTheSame(arguments[0]);
         }
         if (name.equals("hashCode")) {
-            return System.identityHashCode(self);
+            return System.identityHashCode(target);
         }
         if (parent == null && name.equals("close")) {
             owner.close();
@@ -103,6 +103,15 @@ final class JdbcProxy implements InvocationHandler {
                         .orElse(null)
                 : call(method, arguments);
         return result == null ? null : wrap(self, method.getReturnType(), result);
+    }
+
+    /** Each call of {@code getResultSet()} makes a new proxy of the same result set. */
+    private boolean standsForTheSame(@Nullable Object other) {
+        return other != null
+                && Proxy.isProxyClass(other.getClass())
+                && Proxy.getInvocationHandler(other) instanceof JdbcProxy handler
+                && handler.owner == owner
+                && handler.target == target;
     }
 
     /** Answers without the driver, whose locks a call that was left behind may hold. */
