@@ -476,7 +476,7 @@ final class SingletonMachine {
         }
         if (state == State.STUCK && lost && policy.halt && !halted && now >= haltAt()) {
             halted = true;
-            out.add(new Action.Halt(needsReprieve(now) ? new Reprieve(now, lostDeadBy, Reprieve.OBEYS_NANOS) : null));
+            out.add(new Action.Halt(needsReprieve(now) ? new Reprieve(now, lostDeadBy, policy.marginNanos) : null));
         }
     }
 

@@ -12,8 +12,8 @@ final class SimProcess {
     /** How long at most after a thaw until other work than deadlines goes on. */
     private static final long LATE_WORK = 20 * SimWorld.MILLI;
 
-    /** For how long a child may obey its kill before a halt: 50 ms by a clock that is slow. */
-    private static final long OBEYS = 60 * SimWorld.MILLI;
+    /** For how long a child may obey its kill before a halt: 50 ms by a clock that is slow, from a kill that comes late. */
+    private static final long OBEYS = LATE_WORK + 60 * SimWorld.MILLI;
 
     private final SimWorld world;
     private final SimWeather weather;
@@ -28,6 +28,7 @@ final class SimProcess {
     private long asleepSince;
     private long slept;
     private long wallAhead;
+    private long steps;
     private long workResumesAt;
     private boolean frozen;
     private boolean asleep;
@@ -90,10 +91,15 @@ final class SimProcess {
 
     /** Somebody sets its wall clock. */
     void setWall(long by) {
-        leaps.observe(local(), local() + wallAhead);
+        long before = leaps.observe(local(), local() + wallAhead);
         leapt = true;
         wallAhead += by;
-        leaps.observe(local(), local() + wallAhead);
+        steps += leaps.observe(local(), local() + wallAhead) - before;
+    }
+
+    /** The part of {@link #leap()} that its boot clock does not show. */
+    long steps() {
+        return steps;
     }
 
     boolean isFrozen() {

@@ -30,6 +30,11 @@ final class SimTime implements Time {
     }
 
     @Override
+    public long steps() {
+        return Math.min(leap(), process.steps());
+    }
+
+    @Override
     public Instant instant() {
         return Instant.EPOCH;
     }
