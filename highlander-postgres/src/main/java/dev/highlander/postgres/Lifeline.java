@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.thread.Daemons;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -111,10 +112,7 @@ public final class Lifeline {
             SelectionKey unusedToo = server.register(selector, SelectionKey.OP_ACCEPT);
             ListenAddress bound = ListenAddress.of((InetSocketAddress) server.getLocalAddress());
             Lifeline lifeline = new Lifeline(run, bound, remarks, server, selector);
-            Thread thread = new Thread(lifeline::listen, "highlander-lifeline " + bound);
-            thread.setDaemon(true);
-            thread.setContextClassLoader(Lifeline.class.getClassLoader());
-            thread.start();
+            Daemons.shared("highlander-lifeline " + bound, lifeline::listen).start();
             return lifeline;
         } catch (BindException e) {
             server.close();

@@ -2,6 +2,7 @@ package dev.highlander.postgres;
 
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Certificates.Action;
+import dev.highlander.thread.Daemons;
 import dev.highlander.time.Time;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -66,10 +67,7 @@ final class LifelineCaller {
         } catch (IOException e) {
             throw new IllegalStateException("This process can open no more files: " + e.getMessage(), e);
         }
-        Thread thread = new Thread(this::run, "highlander-lifelines " + node);
-        thread.setDaemon(true);
-        thread.setContextClassLoader(LifelineCaller.class.getClassLoader());
-        thread.start();
+        Daemons.shared("highlander-lifelines " + node, this::run).start();
     }
 
     private static byte[] nonce() {

@@ -5,6 +5,7 @@ import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.kit.MessageBoard;
 import dev.highlander.postgres.SessionConnection.Notification;
+import dev.highlander.thread.Daemons;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -57,8 +58,7 @@ public final class PostgresMessages {
         try (Statement listen = connection.createStatement()) {
             Admission.listen(listen, channel);
         }
-        Thread carrier = new Thread(this::carry, "highlander-messages");
-        carrier.setDaemon(true);
+        Thread carrier = Daemons.thread("highlander-messages", this::carry);
         carrier.start();
         try {
             return visit.with(board);

@@ -14,6 +14,7 @@ import dev.highlander.lock.kit.Conditions;
 import dev.highlander.lock.kit.MessageBoard;
 import dev.highlander.lock.kit.NoteBoard;
 import dev.highlander.lock.kit.Sent;
+import dev.highlander.thread.Daemons;
 import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
 import java.sql.SQLException;
@@ -135,10 +136,9 @@ final class PostgresSession implements Runnable {
             conversation.watchFor(applications);
         }
         // A platform thread: interrupting a virtual one inside a driver's call closes the connection.
-        this.thread = new Thread(this, "highlander-postgres " + node.name());
-        thread.setDaemon(true);
         // The driver finds WakeableSocketFactory there, and this thread keeps no class loader of an application alive.
-        thread.setContextClassLoader(PostgresSession.class.getClassLoader());
+        this.thread =
+                Daemons.thread("highlander-postgres " + node.name(), PostgresSession.class.getClassLoader(), this);
     }
 
     /** The longest lease that a node of the namespace may have: this node's own until a ledger says more. */

@@ -44,6 +44,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -870,6 +871,28 @@ public abstract class LocksContract {
                 .as("threads that are not daemons")
                 .filteredOn(thread -> !thread.isDaemon())
                 .isEmpty();
+    }
+
+    /** The threads of a service serve all its users, so they must not keep the tenant of the request that opened it. */
+    @Test
+    void a_claimant_inherits_no_thread_local_of_the_thread_that_opened_the_service() throws Exception {
+        ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+        tenant.set("north");
+        Locks locks;
+        try {
+            locks = open("a");
+        } finally {
+            tenant.remove();
+        }
+        CompletableFuture<Optional<String>> seen = new CompletableFuture<>();
+
+        Claim claim = locks.claim(key("tenant"), (OnGrant) hold -> {
+            untold.add(hold);
+            seen.complete(Optional.ofNullable(tenant.get()));
+        });
+
+        assertThat(await(seen)).isEmpty();
+        claim.withdraw();
     }
 
     @Test
