@@ -24,7 +24,8 @@ class TestingGuideTest {
                 .containsExactly(
                         program("MailRelayTest.java"),
                         program("GrantedByHandTest.java"),
-                        program("LocalLocksContractTest.java"));
+                        program("LocalLocksContractTest.java"),
+                        program(Path.of("../highlander-jdbc/" + HERE).toAbsolutePath() + "/OwnDatabaseTest.java"));
     }
 
     /** The file without its package. */
