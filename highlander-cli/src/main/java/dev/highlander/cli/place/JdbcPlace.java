@@ -3,6 +3,7 @@ package dev.highlander.cli.place;
 import dev.highlander.Standstill;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.Settings;
 import dev.highlander.jdbc.JdbcDirectory;
 import dev.highlander.jdbc.JdbcDirectory.Held;
 import dev.highlander.jdbc.JdbcLocks;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param drivers the folder that has its driver
  * @param notReplicated whether somebody has promised that of its server
  * @param directory reads them, and remembers the last reading
+ * @param warnings tells the user
  */
 record JdbcPlace(
         Namespace namespace,
@@ -34,7 +37,8 @@ record JdbcPlace(
         @Nullable String schema,
         Path drivers,
         boolean notReplicated,
-        JdbcDirectory directory)
+        JdbcDirectory directory,
+        Consumer<String> warnings)
         implements Place {
     /**
      * A parameter anywhere, {@code user:password@} after the slashes, or Oracle's {@code user/password@}. With SQL
@@ -55,6 +59,21 @@ record JdbcPlace(
     /** Enough for a connection, and for two nodes that look for messages once a second. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+    static JdbcPlace of(
+            Namespace namespace,
+            String url,
+            @Nullable String schema,
+            Path drivers,
+            boolean notReplicated,
+            Settings settings) {
+        try {
+            JdbcDirectory directory = schema == null ? new JdbcDirectory(url) : new JdbcDirectory(url, schema);
+            return new JdbcPlace(namespace, url, schema, drivers, notReplicated, directory, settings::warn);
+        } catch (IllegalArgumentException e) {
+            throw FailedException.usage("Invalid value of " + settings.shown("jdbc-schema") + ": " + e.getMessage());
+        }
+    }
+
     boolean hasPassword() {
         return PASSWORD.matcher(url).find();
     }
@@ -62,6 +81,7 @@ record JdbcPlace(
     @Override
     public Locks open(Node node, Lease lease) {
         JdbcDrivers.find(url, drivers);
+        warning().ifPresent(warnings);
         JdbcLocks.Builder builder =
                 JdbcLocks.builder().url(url).namespace(namespace).node(node).lease(lease);
         if (schema != null) {
@@ -71,7 +91,7 @@ record JdbcPlace(
     }
 
     /** A warning if other nodes can't see this database, or if Highlander is not tested on it. */
-    Optional<String> warning() {
+    private Optional<String> warning() {
         String remedy = " runs its own copy. Give --jdbc the URL of a server that all nodes reach, or use --local.";
         if (IN_MEMORY.matcher(url).lookingAt()) {
             return Optional.of(

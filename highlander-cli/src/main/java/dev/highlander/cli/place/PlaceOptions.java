@@ -6,7 +6,6 @@ import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
 import dev.highlander.cli.report.Explanation.Stop;
 import dev.highlander.cli.report.PlaceTexts;
-import dev.highlander.jdbc.JdbcDirectory;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -270,25 +269,16 @@ public final class PlaceOptions implements Settings.Aware {
         return new PostgresPlace(namespace, complete, how.ledger(), guard);
     }
 
-    private JdbcDirectory jdbcDirectory(String url) {
-        try {
-            return jdbcSchema == null ? new JdbcDirectory(url) : new JdbcDirectory(url, jdbcSchema);
-        } catch (IllegalArgumentException e) {
-            throw FailedException.usage("Invalid value of " + settings.shown("jdbc-schema") + ": " + e.getMessage());
-        }
-    }
-
     private Place jdbcPlace(String url) {
         if (!url.startsWith("jdbc:")) {
             throw FailedException.usage(
                     "Invalid value of " + settings.shown("jdbc") + ": Write a URL such as jdbc:mysql://host/database.");
         }
         Path folder = drivers == null ? JdbcDrivers.USUAL_FOLDER : drivers;
-        JdbcPlace place = new JdbcPlace(namespace, url, jdbcSchema, folder, notReplicated, jdbcDirectory(url));
+        JdbcPlace place = JdbcPlace.of(namespace, url, jdbcSchema, folder, notReplicated, settings);
         if (place.hasPassword()) {
             refuseVisible("jdbc", "HIGHLANDER_JDBC or into a file that --config names");
         }
-        place.warning().ifPresent(settings::warn);
         return place;
     }
 
