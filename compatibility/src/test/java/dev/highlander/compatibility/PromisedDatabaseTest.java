@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
-/** What nodes of other versions see of a node in their database: its locks and its notifications. */
+/** The locks and notifications of a node, as nodes of other versions see them in their database. */
 @Execution(ExecutionMode.CONCURRENT)
 class PromisedDatabaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

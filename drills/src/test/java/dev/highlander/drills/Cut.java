@@ -1,6 +1,6 @@
 package dev.highlander.drills;
 
-/** Where and how a {@link Relay} cuts. */
+/** The place and the kind of a cut by a {@link Relay}. */
 record Cut(Point point, Kind kind) {
     /** The moment before or after the first message of that name. After a request means that its reply is lost. */
     record Point(boolean after, String message) {

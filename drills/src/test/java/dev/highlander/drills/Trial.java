@@ -70,7 +70,7 @@ final class Trial {
         }
     }
 
-    /** What a trial does. */
+    /** The steps of a trial. */
     record Plan(Scene scene, Part victim, Cut cut) {
         @Override
         public String toString() {

@@ -54,7 +54,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             names = "--schema",
             paramLabel = "SCHEMA",
             order = 2,
-            description = "The schema that it is to be in, which is there. Default: public.")
+            description = "An existing schema for the ledger and its tables. Default: public.")
     private String schema = "public";
 
     @Option(
@@ -69,7 +69,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             paramLabel = "ROLE",
             order = 4,
             split = ",",
-            description = "The roles of nodes that do not own it; each is granted the least that takes.")
+            description = "The roles of nodes that do not own the tables. Each gets only what it needs.")
     private List<String> roles = List.of();
 
     @Option(

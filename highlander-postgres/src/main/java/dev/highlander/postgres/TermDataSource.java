@@ -61,7 +61,7 @@ public final class TermDataSource implements DataSource {
     }
 
     /**
-     * {@link #of} for a source whose connections are not bound to a thread, as they are under JTA. Calls that may wait for the
+     * {@link #of} for a source whose connections are not bound to a thread, which rules out JTA. Calls that may wait for the
      * database are made on another thread. So a child stops waiting when its term is over, whatever pool and driver do.
      */
     public static DataSource ofPool(DataSource pool) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.PGStatement;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Which connections belong to a term, and that they work as the driver's own do meanwhile. */
+/** A term owns only its task's connections, and they work as the driver's own do. */
 class TiedConnectionTest {
     private final PGSimpleDataSource driver = new PGSimpleDataSource();
     private final DataSource database = TermDataSource.of(driver);

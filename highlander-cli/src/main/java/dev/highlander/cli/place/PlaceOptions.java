@@ -95,8 +95,8 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--not-replicated",
             order = 12,
             description = "With --jdbc: promise that the server has no replicas and is none, which spares each new node"
-                    + " its first wait on MySQL, MariaDB and SQL Server. If that is wrong, two copies may run after a"
-                    + " failover.")
+                    + " its first wait on MySQL, MariaDB and the untested SQL Server. If that is wrong, two copies may"
+                    + " run after a failover.")
     private boolean notReplicated;
 
     @Mixin
