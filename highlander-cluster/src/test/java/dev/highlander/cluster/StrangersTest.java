@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -174,14 +173,15 @@ class StrangersTest {
 
         // Shortly after each view, all non-members are closed. That could decide one round, but not three in a row.
         AtomicInteger lastAddress = new AtomicInteger();
-        Callable<Boolean> round = () -> {
+        AtomicInteger inARow = new AtomicInteger();
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
             List<Socket> sockets = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 sockets.add(beginFrame(lastAddress.incrementAndGet(), bytes));
             }
-            return isClosed(sockets.get(0)) && !isClosed(sockets.get(count - 1));
-        };
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> round.call() && round.call() && round.call());
+            boolean onlyTheOldest = isClosed(sockets.get(0)) && !isClosed(sockets.get(count - 1));
+            return inARow.updateAndGet(rounds -> onlyTheOldest ? rounds + 1 : 0) == 3;
+        });
 
         assertThat(holder.losses).isEmpty();
         assertThat(one.members()).isEqualTo(2);
