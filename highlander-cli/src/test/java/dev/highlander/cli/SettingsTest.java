@@ -40,7 +40,7 @@ class SettingsTest {
             Map.entry("cluster", List.of("null", "a", "b")),
             Map.entry("jdbc", List.of("null", "jdbc:a:b", "jdbc:c:d")),
             Map.entry("drivers", List.of("null", "/a", "/b")),
-            Map.entry("jdbc-schema", List.of("one", "two", "three")),
+            Map.entry("jdbc-schema", List.of("null", "a", "b")),
             Map.entry("not-replicated", List.of("false", "true", "false")),
             Map.entry("database", List.of("null", "mysql", "h2")),
             Map.entry("peers", List.of("[]", "a:1", "a:1,b:2")),
