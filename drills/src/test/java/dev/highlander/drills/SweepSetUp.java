@@ -55,6 +55,9 @@ final class SweepSetUp implements AutoCloseable {
             server = MySqlServer.start(Make.MARIADB);
             administrator = new MariaDbDataSource(server.url(server.port())).getConnection();
             execute("set global max_connections = " + connections + ", innodb_flush_log_at_trx_commit = 0");
+            // With the small defaults of the test server, 40 busy databases stall for seconds.
+            execute("set global innodb_log_file_size = 268435456");
+            execute("set global innodb_buffer_pool_size = 268435456");
         } else {
             PostgresServer postgres = PostgresServer.builder()
                     .setting("max_connections", Integer.toString(connections))
