@@ -37,17 +37,17 @@
   <modules>
     <module>highlander-bom</module>
     <module>highlander-core</module>
-    <module>embedded-postgres</module>
+    <module>proof/servers</module>
     <module>highlander-testkit</module>
-    <module>highlander-postgres</module>
-    <module>highlander-jdbc</module>
+    <module>services/postgres</module>
+    <module>services/jdbc</module>
     <module>highlander-micrometer</module>
-    <module>highlander-cluster</module>
-    <module>highlander-spring-boot</module>
-    <module>highlander-spring-boot-4</module>
-    <module>highlander-spring-boot-3</module>
-    <module>highlander-spring-boot-starter</module>
-    <module>highlander-spring-boot-test</module>
+    <module>services/cluster</module>
+    <module>spring/boot</module>
+    <module>spring/boot-4</module>
+    <module>spring/boot-3</module>
+    <module>spring/starter</module>
+    <module>spring/test</module>
     <module>highlander-cli</module>
   </modules>
 
@@ -72,7 +72,7 @@
     <test.order>alphabetical</test.order>
     <!-- How many things happen in the simulation of SoakTest; with -Psoak, many. -->
     <highlander.soak.events>0</highlander.soak.events>
-    <!-- Where the model checker TLC is, which is on no registry: -Dtlc.jar=…/tla2tools.jar runs it on docs/spec. -->
+    <!-- Where the model checker TLC is, which is on no registry: -Dtlc.jar=…/tla2tools.jar runs it on proof/spec. -->
     <tlc.jar></tlc.jar>
 
     <!-- A test that hangs fails by name with a thread dump; a JVM that hangs all the same is killed. -->
@@ -616,14 +616,14 @@
         </property>
       </activation>
       <modules>
-        <module>drills</module>
-        <module>demo</module>
+        <module>proof/drills</module>
+        <module>proof/demo</module>
         <module>dist</module>
-        <module>bench</module>
-        <module>samples/tests/spring-boot-4</module>
-        <module>samples/tests/spring-boot-3</module>
-        <module>samples/tests/cdi</module>
-        <module>compatibility</module>
+        <module>proof/bench</module>
+        <module>proof/sample-tests/spring-boot-4</module>
+        <module>proof/sample-tests/spring-boot-3</module>
+        <module>proof/sample-tests/cdi</module>
+        <module>proof/compatibility</module>
       </modules>
     </profile>
 
@@ -783,18 +783,18 @@
     <profile>
       <id>interleavings</id>
       <modules>
-        <module>interleavings</module>
+        <module>proof/interleavings</module>
       </modules>
     </profile>
 
-    <!-- Line and branch coverage of what decides: "./mvnw -Pcoverage -pl coverage -am verify"; see docs/proof.md. -->
+    <!-- Line and branch coverage of what decides: "./mvnw -Pcoverage -pl proof/coverage -am verify"; see docs/proof.md. -->
     <profile>
       <id>coverage</id>
       <properties>
         <tests.without.tag></tests.without.tag>
       </properties>
       <modules>
-        <module>coverage</module>
+        <module>proof/coverage</module>
       </modules>
       <build>
         <plugins>
@@ -829,7 +829,7 @@
       </build>
     </profile>
 
-    <!-- Mutants of the pure machines: "./mvnw -Pmutation -pl highlander-core,highlander-postgres -am verify"; tests don't
+    <!-- Mutants of the pure machines: "./mvnw -Pmutation -pl highlander-core,services/postgres -am verify"; tests don't
          run beside it. What is mutated, and by which tests it is to be found out, is said in the modules. -->
     <profile>
       <id>mutation</id>

@@ -147,7 +147,7 @@ class LauncherTest {
         Ended ended = launch("demo", "--fast");
 
         assertThat(ended.out).contains("<-jar><" + checkout.toRealPath().resolve(DEMO) + "><--fast>\n");
-        assertThat(builds()).containsExactly("-q -Pfast -Dmaven.test.skip=true -pl demo -am package");
+        assertThat(builds()).containsExactly("-q -Pfast -Dmaven.test.skip=true -pl proof/demo -am package");
     }
 
     @Test

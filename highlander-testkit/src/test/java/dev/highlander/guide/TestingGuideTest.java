@@ -25,7 +25,7 @@ class TestingGuideTest {
                         program("MailRelayTest.java"),
                         program("GrantedByHandTest.java"),
                         program("LocalLocksContractTest.java"),
-                        program(Path.of("../highlander-jdbc/" + HERE).toAbsolutePath() + "/OwnDatabaseTest.java"));
+                        program(Path.of("../services/jdbc/" + HERE).toAbsolutePath() + "/OwnDatabaseTest.java"));
     }
 
     /** The file without its package. */

@@ -1,0 +1,131 @@
+package dev.highlander.oldest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.embedded.PostgresServer;
+import java.io.File;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The application's framework chooses the driver and the other libraries, while Highlander is compiled with the newest ones. These
+ * tests use the first release of each line of Spring Boot, with all that it brings.
+ */
+@Tag("thorough")
+@DisabledOnOs(OS.WINDOWS)
+class OldestLibrariesIT {
+    private static final List<String> COMMON =
+            List.of("core", "postgres", "jdbc", "cluster", "micrometer", "spring-boot", "spring-boot-test");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void boot_3_5_0_and_the_oldest_driver_work() throws Exception {
+        check("3.5.0", "spring-boot-3", "postgresql-42.7.5.jar");
+    }
+
+    @Test
+    void boot_4_0_0_works() throws Exception {
+        check("4.0.0", "spring-boot-4", "postgresql-42.7.8.jar");
+    }
+
+    private void check(String boot, String line, String driver) throws Exception {
+        List<String> path = new ArrayList<>(libraries(boot));
+        assertThat(path).anyMatch(jar -> jar.endsWith(driver));
+        Stream.concat(COMMON.stream(), Stream.of("spring-boot-3", "spring-boot-4", "testkit"))
+                .forEach(module -> path.add(classes(module).toString()));
+
+        assertThat(missing(path, List.of("postgres", "micrometer", "spring-boot", "spring-boot-test", line)))
+                .isEmpty();
+        assertThat(runApplication(path))
+                .containsPattern("(?m)^highlander: .*\"key\":\"reports\"")
+                .containsPattern("(?m)^health: .*\"highlander\":")
+                .containsPattern("(?m)^metrics: .*\"highlander.held\"")
+                .containsPattern("(?m)^directory: .*reports")
+                .containsPattern("(?m)^require_auth: PGREQUIREAUTH .* pgjdbc 42.7.11 or newer");
+    }
+
+    private static Path classes(String module) {
+        return Path.of("..", "highlander-" + module, "target", "classes").toAbsolutePath();
+    }
+
+    private List<String> libraries(String boot) throws Exception {
+        Path list = directory.resolve("class-path");
+        run(List.of(
+                "../../mvnw",
+                "--quiet",
+                "--file=src/test/resources/boot-libraries.xml",
+                "-Dboot=" + boot,
+                "-Dmaven.repo.local=" + System.getProperty("highlander.repository"),
+                "-Dmdep.outputFile=" + list,
+                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"));
+        return List.of(Files.readString(list).strip().split(File.pathSeparator, -1));
+    }
+
+    private static List<String> missing(List<String> path, List<String> modules) throws Exception {
+        List<URL> urls = new ArrayList<>();
+        for (String entry : path) {
+            urls.add(Path.of(entry).toUri().toURL());
+        }
+        try (URLClassLoader loader =
+                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            References references = new References(loader);
+            List<String> missing = new ArrayList<>();
+            for (String module : modules) {
+                missing.addAll(references.missingFor(classes(module)));
+            }
+            return missing;
+        }
+    }
+
+    private String runApplication(List<String> path) throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        return run(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                String.join(File.pathSeparator, path) + File.pathSeparator + "target/test-classes",
+                Application.class.getName(),
+                "--server.address=127.0.0.1",
+                "--server.port=0",
+                "--spring.datasource.url=" + server.url(database),
+                "--libpq.url=" + server.libpqUrl(database),
+                "--highlander.postgres.ledger=true",
+                "--highlander.lease=8s",
+                "--management.endpoints.web.exposure.include=*",
+                "--management.endpoint.health.show-components=always"));
+    }
+
+    private String run(List<String> words) throws Exception {
+        Path log = directory.resolve("output");
+        ProcessBuilder builder = new ProcessBuilder(words)
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().keySet().removeIf(variable -> variable.startsWith("HIGHLANDER_"));
+        Process process = builder.start();
+        try {
+            boolean succeeded = process.waitFor(4, TimeUnit.MINUTES) && process.exitValue() == 0;
+            String output = Files.readString(log);
+            assertThat(succeeded).as("%s", output).isTrue();
+            return output;
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.highlander.sample;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringBootVersion;
+
+/** The guide shows the samples as they are, and their poms name the versions that are tested here. */
+class GuideTest {
+    private static final String DOCS = "../../../docs/";
+    private static final String PAGE = DOCS + "spring-boot.md";
+    private static final String MAIN = "../../../samples/spring-boot/src/main/";
+
+    @Test
+    void its_java_is_what_is_compiled_here() throws IOException {
+        List<String> shown = blocks(PAGE, "(?s)```java\n(.*?)```");
+        List<String> compiled = new ArrayList<>();
+        for (String file : List.of(
+                MAIN + "java/dev/highlander/sample/Jobs",
+                MAIN + "java/dev/highlander/sample/MailRelay",
+                "../spring-boot-4/src/test/java/dev/highlander/sample/OrderRelay",
+                MAIN + "java/dev/highlander/sample/RelayPage",
+                MAIN + "java/dev/highlander/sample/Announcer",
+                "../../../samples/spring-boot/src/test/java/dev/highlander/sample/MailRelayTest")) {
+            String program = blocks(file + ".java", "(?s)// guide\n(.*?)// end").get(0);
+            String imports =
+                    blocks(file + ".java", "(?s)\n(import .*?)\n/\\*\\*").get(0);
+            boolean showsImports = shown.get(compiled.size()).startsWith("import ");
+            compiled.add(showsImports ? imports + "\n\n" + program : program);
+        }
+
+        assertThat(shown).hasSize(6).isEqualTo(compiled);
+    }
+
+    @Test
+    void its_settings_are_the_ones_that_are_used_here() throws IOException {
+        assertThat(blocks(PAGE, "(?s)```yaml\n(.*?)```"))
+                .hasSize(1)
+                .isEqualTo(blocks(MAIN + "resources/application.yaml", "(?s)# guide\n(.*?)# end"));
+    }
+
+    @Test
+    void its_table_is_the_one_that_is_made_here() throws IOException {
+        assertThat(blocks(PAGE, "(?s)```sql\n(.*?)```"))
+                .contains(
+                        Files.readString(Path.of(MAIN + "resources/schema.sql")).strip());
+    }
+
+    @Test
+    void the_pages_of_other_frameworks_show_their_samples() throws IOException {
+        for (String[] shown : new String[][] {
+            {"cdi.md", "cdi/src/main/java/dev/highlander/sample/cdi/MailRelay.java"},
+            {"micronaut.md", "micronaut/src/main/java/com/example/MailRelay.java"},
+            {"quarkus.md", "quarkus/src/main/java/com/example/MailRelay.java"}
+        }) {
+            assertThat(blocks(DOCS + shown[0], "(?s)```java\n(.*?)```"))
+                    .hasSize(1)
+                    .isEqualTo(blocks("../../../samples/" + shown[1], "(?s)// guide\n(.*?)// end"));
+        }
+    }
+
+    @Test
+    void the_poms_name_this_version_of_highlander_and_of_boot() throws IOException {
+        String version = blocks("../../../pom.xml", "<version>(.*?)</version>").get(0);
+        for (String sample : List.of("cdi", "java", "micronaut", "quarkus", "spring-boot")) {
+            assertThat(blocks("../../../samples/" + sample + "/pom.xml", "<highlander.version>(.*?)</highlander.version>"))
+                    .containsExactly(version);
+        }
+        assertThat(Files.readString(Path.of("../../../samples/spring-boot/pom.xml")))
+                .containsPattern("[ >]" + Pattern.quote(SpringBootVersion.getVersion()) + "[ <]");
+    }
+
+    private static List<String> blocks(String file, String pattern) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(Path.of(file)))
+                .results()
+                .map(result -> result.group(1).strip())
+                .toList();
+    }
+}

@@ -1,0 +1,219 @@
+package dev.highlander.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.Term;
+import dev.highlander.embedded.Ports;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.LocalLocks;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Loss;
+import dev.highlander.lock.Node;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.HighlanderTest;
+import dev.highlander.testkit.ManualTime;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** The programs of docs/recipes.md are classes of this package, and run on the tables of the page. */
+@HighlanderTest
+class RecipesGuideTest {
+    private static final Path PAGE = Path.of("../../docs/recipes.md");
+    private static final Path HERE = Path.of("src/test/java/dev/highlander/guide");
+
+    private final PGSimpleDataSource database = new PGSimpleDataSource();
+    private final BlockingQueue<Term> terms = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> published = new LinkedBlockingQueue<>();
+    private final List<Thread> relays = new ArrayList<>();
+
+    @BeforeEach
+    void createTables() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        database.setUrl(server.url(server.newDatabase()));
+        for (String sql : blocks("sql")) {
+            execute(sql);
+        }
+    }
+
+    @AfterEach
+    void dropDatabase() throws InterruptedException {
+        stopRelays();
+        PostgresServer.shared(18).dropDatabase(database.getDatabaseName());
+    }
+
+    @Test
+    void the_programs_of_the_page_are_compiled() throws Exception {
+        assertThat(blocks("java"))
+                .filteredOn(program -> !program.contains("org.springframework"))
+                .containsExactly(
+                        program("OutboxRelay"),
+                        program("Whereabouts"),
+                        program("Prices"),
+                        program("DailyTotals"),
+                        program("ImportTree"));
+    }
+
+    @Test
+    void the_outbox_refuses_an_older_token(Highlander highlander, FakeLocks locks, ManualTime time) throws Exception {
+        Term older = nextTerm(highlander, locks, time);
+        Term newer = nextTerm(highlander, locks, time);
+        OutboxRelay relay = new OutboxRelay(database, (id, message) -> published.add(message));
+
+        execute("insert into outbox (message) values ('first'), ('second')");
+        var unused = run(relay, newer);
+        assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("first");
+        assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("second");
+        stopRelays();
+
+        execute("insert into outbox (message) values ('third')");
+        assertThatThrownBy(() -> relay.run(older)).hasMessageContaining("Another node has taken over");
+        assertThat(published).isEmpty();
+        assertThat(count("outbox")).isEqualTo(1);
+    }
+
+    @Test
+    void a_frozen_step_of_the_outbox_does_not_block_the_next_node(
+            Highlander highlander, FakeLocks locks, ManualTime time) throws Exception {
+        Term older = nextTerm(highlander, locks, time);
+        Term newer = nextTerm(highlander, locks, time);
+        database.setOptions("-c idle_in_transaction_session_timeout=100ms");
+        execute("insert into outbox (message) values ('hello')");
+        CountDownLatch frozen = new CountDownLatch(1);
+        CountDownLatch resumed = new CountDownLatch(1);
+
+        FutureTask<Void> first = run(
+                new OutboxRelay(database, (id, message) -> {
+                    frozen.countDown();
+                    resumed.await();
+                }),
+                older);
+        assertThat(frozen.await(2, TimeUnit.MINUTES)).isTrue();
+        var unused = run(new OutboxRelay(database, (id, message) -> published.add(message)), newer);
+        assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("hello");
+        resumed.countDown();
+
+        assertThatThrownBy(() -> first.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
+    }
+
+    @Test
+    void a_job_is_done_once_a_day() throws Exception {
+        LocalDate day = LocalDate.of(2026, 12, 18);
+        execute("insert into orders (ordered) values ('2026-12-18'), ('2026-12-18')");
+
+        DailyTotals.runOnce(database, day);
+        DailyTotals.runOnce(database, day);
+
+        assertThat(count("totals where orders = 2")).isEqualTo(1);
+        assertThat(count("totals")).isEqualTo(1);
+    }
+
+    @Test
+    void any_node_can_ask_the_holder(@TempDir Path directory) throws Exception {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.take());
+        String name = address.getAddress().getHostAddress() + ":" + address.getPort();
+        LocalLocks.Builder locks = LocalLocks.builder().directory(directory);
+        try (Locks holder = locks.node(Node.named(name)).open();
+                Locks other = locks.node(Node.named("other")).open();
+                Singleton prices = Highlander.with(holder).start(Prices.server(address))) {
+            assertThat(prices.awaitRunning(Duration.ofMinutes(2))).isTrue();
+            assertThat(Whereabouts.runsHere("prices")).isTrue();
+
+            assertThat(Prices.ask(other)).isEqualTo("42");
+        }
+    }
+
+    @Test
+    void the_tasks_of_a_tree_run_together(@TempDir Path directory) throws Exception {
+        try (Locks locks = LocalLocks.open(directory);
+                Singleton imports = Highlander.with(locks).start(ImportTree.imports())) {
+            assertThat(imports.awaitRunning(Duration.ofMinutes(2))).isTrue();
+        }
+    }
+
+    /** The term of a singleton, which then loses its key. */
+    private Term nextTerm(Highlander highlander, FakeLocks locks, ManualTime time) throws InterruptedException {
+        if (highlander.singletons().isEmpty()) {
+            highlander.run("outbox", term -> {
+                terms.add(term);
+                new CountDownLatch(1).await();
+            });
+        } else {
+            locks.lose(Key.of("outbox"), Loss.DISCONNECTED);
+        }
+        time.runUntil(() -> !terms.isEmpty());
+        return terms.take();
+    }
+
+    private FutureTask<Void> run(OutboxRelay relay, Term term) {
+        FutureTask<Void> run = new FutureTask<>(() -> {
+            relay.run(term);
+            return null;
+        });
+        Thread thread = new Thread(run, "relay " + term.token());
+        relays.add(thread);
+        thread.start();
+        return run;
+    }
+
+    /** Waits for their end, because an interrupted relay finishes its step and may take one more message. */
+    private void stopRelays() throws InterruptedException {
+        relays.forEach(Thread::interrupt);
+        for (Thread relay : relays) {
+            relay.join();
+        }
+    }
+
+    private void execute(String sql) throws SQLException {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private int count(String rows) throws SQLException {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet count = statement.executeQuery("select count(*) from " + rows)) {
+            count.next();
+            return count.getInt(1);
+        }
+    }
+
+    private static List<String> blocks(String language) throws Exception {
+        return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+                .matcher(Files.readString(PAGE))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    /** The file without its package. */
+    private static String program(String name) throws Exception {
+        return Files.readString(HERE.resolve(name + ".java")).replaceFirst("^package .*;\n\n", "");
+    }
+}

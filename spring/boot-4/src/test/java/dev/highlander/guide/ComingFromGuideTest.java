@@ -1,0 +1,55 @@
+package dev.highlander.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.Highlander;
+import dev.highlander.lock.Lease;
+import dev.highlander.spring.HighlanderAutoConfiguration;
+import dev.highlander.spring.HighlanderIntegrationAutoConfiguration;
+import dev.highlander.spring.HighlanderSchedulingAutoConfiguration;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** The applications with the starter in docs/coming-from.md. */
+class ComingFromGuideTest {
+    @Test
+    void the_loop_runs() throws Exception {
+        assertRuns(MailRelay.class, "mail-relay");
+    }
+
+    @Test
+    void the_scheduled_job_has_its_key() throws Exception {
+        assertRuns(Jobs.class, "clean-up");
+    }
+
+    @Test
+    void the_role_is_granted() throws Exception {
+        assertRuns(LeaderRole.class, "mail-relay");
+    }
+
+    private static void assertRuns(Class<?> application, String key) throws Exception {
+        String program = Files.readString(Path.of(
+                        "../boot-4/src/test/java/dev/highlander/guide",
+                        application.getSimpleName() + ".java"))
+                .replaceFirst("^package .*;\n\n", "");
+        assertThat(Files.readString(Path.of("../../docs/coming-from.md"))).contains("```java\n" + program + "```");
+
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        HighlanderAutoConfiguration.class,
+                        HighlanderSchedulingAutoConfiguration.class,
+                        HighlanderIntegrationAutoConfiguration.class))
+                .withBean(
+                        FakeLocks.class,
+                        () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic())
+                .withUserConfiguration(application)
+                .run(context -> assertThat(Highlander.find(key).orElseThrow().awaitRunning(Duration.ofMinutes(2)))
+                        .isTrue());
+    }
+}
