@@ -117,8 +117,8 @@
                 <include>dev/highlander/postgres/Presence*.class</include>
                 <include>dev/highlander/postgres/LockId*.class</include>
                 <include>dev/highlander/postgres/Digest.class</include>
-                <include>dev/highlander/lock/kit/Sent.class</include>
-                <include>dev/highlander/lock/kit/ServiceHold.class</include>
+                <include>dev/highlander/spi/Sent.class</include>
+                <include>dev/highlander/spi/ServiceHold.class</include>
                 <include>dev/highlander/postgres/SessionTrust.class</include>
                 <include>dev/highlander/postgres/PostgresHold.class</include>
                 <include>dev/highlander/postgres/LedgerView.class</include>

@@ -6,14 +6,9 @@ module dev.highlander.core {
 
     exports dev.highlander;
     exports dev.highlander.lock;
-    exports dev.highlander.lock.kit to
-            dev.highlander.cluster,
-            dev.highlander.jdbc,
-            dev.highlander.postgres,
-            dev.highlander.spring,
-            dev.highlander.testkit;
+    exports dev.highlander.spi;
     exports dev.highlander.supervisor;
-    exports dev.highlander.thread to
+    exports dev.highlander.internal.thread to
             dev.highlander.cluster,
             dev.highlander.jdbc,
             dev.highlander.postgres,

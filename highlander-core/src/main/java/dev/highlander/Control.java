@@ -1,8 +1,8 @@
 package dev.highlander;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
-import dev.highlander.thread.Daemons;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;

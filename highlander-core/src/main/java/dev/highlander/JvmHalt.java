@@ -1,6 +1,6 @@
 package dev.highlander;
 
-import dev.highlander.thread.Daemons;
+import dev.highlander.internal.thread.Daemons;
 
 /** Ends this process the hard way. */
 interface JvmHalt {

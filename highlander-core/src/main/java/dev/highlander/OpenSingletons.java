@@ -1,10 +1,10 @@
 package dev.highlander;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
-import dev.highlander.lock.kit.Closing;
+import dev.highlander.spi.Closing;
 import dev.highlander.supervisor.Supervisor;
-import dev.highlander.thread.Daemons;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String TOP = "dev.highlander";
     private static final String LOCK = "dev.highlander.lock";
-    private static final String LOCK_KIT = "dev.highlander.lock.kit";
+    private static final String LOCK_KIT = "dev.highlander.spi";
     private static final String SUPERVISOR = "dev.highlander.supervisor";
-    private static final String THREAD = "dev.highlander.thread";
+    private static final String THREAD = "dev.highlander.internal.thread";
     private static final String TIME = "dev.highlander.time";
 
     private static final String MACHINES =

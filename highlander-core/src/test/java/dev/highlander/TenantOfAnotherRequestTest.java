@@ -3,9 +3,9 @@ package dev.highlander;
 import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
-import dev.highlander.thread.Daemons;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -12,7 +12,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Subscription;
-import dev.highlander.lock.kit.MessageBoard;
+import dev.highlander.spi.MessageBoard;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;

@@ -2,10 +2,10 @@ package dev.highlander.lock;
 
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Condition.Problem;
-import dev.highlander.lock.kit.Closing;
-import dev.highlander.lock.kit.Conditions;
-import dev.highlander.lock.kit.NoteBoard;
-import dev.highlander.lock.kit.ServiceHold;
+import dev.highlander.spi.Closing;
+import dev.highlander.spi.Conditions;
+import dev.highlander.spi.NoteBoard;
+import dev.highlander.spi.ServiceHold;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;

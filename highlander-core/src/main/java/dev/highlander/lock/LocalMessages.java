@@ -1,6 +1,6 @@
 package dev.highlander.lock;
 
-import dev.highlander.lock.kit.MessageBoard;
+import dev.highlander.spi.MessageBoard;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.highlander.supervisor;
 
-import dev.highlander.thread.Daemons;
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package dev.highlander.supervisor;
 
-import dev.highlander.thread.Daemons;
+import dev.highlander.internal.thread.Daemons;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;

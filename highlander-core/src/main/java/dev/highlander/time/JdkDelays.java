@@ -1,6 +1,6 @@
 package dev.highlander.time;
 
-import dev.highlander.thread.Daemons;
+import dev.highlander.internal.thread.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;

@@ -1,6 +1,6 @@
 package dev.highlander.time;
 
-import dev.highlander.thread.Daemons;
+import dev.highlander.internal.thread.Daemons;
 import java.time.Instant;
 
 /** The machine's own clocks. */

@@ -1,6 +1,6 @@
 package dev.highlander.time;
 
-import dev.highlander.thread.Daemons;
+import dev.highlander.internal.thread.Daemons;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -14,7 +14,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.StuckChildException;
-import dev.highlander.lock.kit.Closing;
+import dev.highlander.spi.Closing;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Exit.Kind;
 import java.net.URI;

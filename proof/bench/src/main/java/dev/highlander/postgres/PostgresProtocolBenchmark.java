@@ -1,7 +1,7 @@
 package dev.highlander.postgres;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

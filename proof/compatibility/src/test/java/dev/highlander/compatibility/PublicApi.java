@@ -49,16 +49,22 @@ final class PublicApi {
         }
     }
 
-    /** All packages, if the module has no descriptor. */
+    /** The interface for lock services is not stable yet, and internal packages are free to change. */
+    private static boolean isPromised(String packageName) {
+        return !packageName.matches(".*\\.(spi|internal)(\\..*)?");
+    }
+
+    /** A module without a descriptor exports all its packages. */
     private Predicate<String> exportedBy(Path descriptor) throws IOException {
         if (Files.notExists(descriptor)) {
-            return name -> true;
+            return PublicApi::isPromised;
         }
         try (InputStream bytes = Files.newInputStream(descriptor)) {
             ModuleDescriptor module = ModuleDescriptor.read(bytes);
             List<String> exported = module.exports().stream()
                     .filter(each -> !each.isQualified())
                     .map(ModuleDescriptor.Exports::source)
+                    .filter(PublicApi::isPromised)
                     .toList();
             exported.forEach(each -> lines.add("module " + module.name() + " exports " + each));
             return exported::contains;

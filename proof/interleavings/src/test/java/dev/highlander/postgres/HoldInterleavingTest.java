@@ -9,7 +9,7 @@ import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 

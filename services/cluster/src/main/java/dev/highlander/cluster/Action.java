@@ -2,7 +2,7 @@ package dev.highlander.cluster;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.List;
 import java.util.Optional;
 

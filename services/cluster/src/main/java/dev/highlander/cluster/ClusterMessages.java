@@ -1,9 +1,9 @@
 package dev.highlander.cluster;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
-import dev.highlander.lock.kit.MessageBoard;
-import dev.highlander.thread.Daemons;
+import dev.highlander.spi.MessageBoard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

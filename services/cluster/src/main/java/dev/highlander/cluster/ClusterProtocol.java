@@ -10,7 +10,7 @@ import dev.highlander.cluster.ClusterMessage.Who;
 import dev.highlander.cluster.Event.Heard;
 import dev.highlander.cluster.Event.Installed;
 import dev.highlander.cluster.MemberRules.Timing;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -21,7 +21,7 @@ import dev.highlander.cluster.ClusterMessage.Told;
 import dev.highlander.cluster.ClusterMessage.Who;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

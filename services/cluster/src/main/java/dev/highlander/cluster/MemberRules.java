@@ -2,7 +2,7 @@ package dev.highlander.cluster;
 
 import dev.highlander.cluster.ClusterMessage.PossibleHolders;
 import dev.highlander.cluster.ClusterMessage.Stage;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

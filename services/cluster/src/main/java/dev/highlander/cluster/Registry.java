@@ -22,7 +22,7 @@ import dev.highlander.cluster.ClusterMessage.Who;
 import dev.highlander.cluster.RegistryEntry.Occupant;
 import dev.highlander.cluster.RegistryEntry.Standing;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

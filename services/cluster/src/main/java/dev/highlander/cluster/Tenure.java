@@ -4,7 +4,7 @@ import dev.highlander.cluster.ClusterMessage.ReportedTerm;
 import dev.highlander.cluster.ClusterMessage.Rival;
 import dev.highlander.cluster.ClusterMessage.Stage;
 import dev.highlander.cluster.ClusterMessage.Term;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import dev.highlander.cluster.ClusterMessage.Who;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

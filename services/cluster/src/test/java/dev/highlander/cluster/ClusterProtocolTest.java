@@ -17,7 +17,7 @@ import dev.highlander.cluster.ClusterMessage.Overlapped;
 import dev.highlander.cluster.ClusterMessage.PossibleHolders;
 import dev.highlander.cluster.ClusterMessage.Report;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;

@@ -1,7 +1,7 @@
 package dev.highlander.cluster;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -32,7 +32,7 @@ import dev.highlander.cluster.ClusterMessage.Stage;
 import dev.highlander.cluster.ClusterMessage.Told;
 import dev.highlander.cluster.ClusterMessage.Who;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.highlander.cluster;
 
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 
 /** A child that runs until its lease ends, unless it is stopped. */
 final class SimChild {

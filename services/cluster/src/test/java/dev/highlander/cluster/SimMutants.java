@@ -5,7 +5,7 @@ import dev.highlander.cluster.ClusterMessage.Grants;
 import dev.highlander.cluster.ClusterMessage.PossibleHolders;
 import dev.highlander.cluster.ClusterMessage.ReportedTerm;
 import dev.highlander.cluster.ClusterMessage.Stage;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.highlander.cluster;
 
 import dev.highlander.cluster.ClusterMessage.Who;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

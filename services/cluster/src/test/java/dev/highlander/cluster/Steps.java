@@ -1,6 +1,6 @@
 package dev.highlander.cluster;
 
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.List;
 

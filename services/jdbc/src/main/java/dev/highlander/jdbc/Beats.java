@@ -1,7 +1,7 @@
 package dev.highlander.jdbc;
 
 import dev.highlander.jdbc.Reply.NodeRow;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

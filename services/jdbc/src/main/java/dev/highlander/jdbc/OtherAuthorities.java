@@ -5,7 +5,7 @@ import dev.highlander.jdbc.TableSql.Sql;
 import dev.highlander.jdbc.Tables.KeyRow;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import dev.highlander.time.Time;
 import java.sql.SQLException;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc;
 
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import org.jspecify.annotations.Nullable;
 
 /** One row of this node in the table of nodes, from its insert until nothing depends on it any more. */

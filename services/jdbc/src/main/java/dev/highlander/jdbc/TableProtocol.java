@@ -4,7 +4,7 @@ import dev.highlander.jdbc.Contest.Tenure;
 import dev.highlander.jdbc.Reply.NodeRow;
 import dev.highlander.jdbc.Request.Tokens;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

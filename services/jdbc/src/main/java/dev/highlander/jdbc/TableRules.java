@@ -1,7 +1,7 @@
 package dev.highlander.jdbc;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 
 /**
  * The rules that safety rests on, numbered as in {@code proof/spec/table.md}. Those that are missing here, and parts of

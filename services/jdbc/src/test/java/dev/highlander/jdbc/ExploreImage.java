@@ -1,7 +1,7 @@
 package dev.highlander.jdbc;
 
 import dev.highlander.jdbc.Reply.NodeRow;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import dev.highlander.testkit.explore.Image;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package dev.highlander.jdbc;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.EnumSet;
 import java.util.function.Function;
 import java.util.stream.Stream;

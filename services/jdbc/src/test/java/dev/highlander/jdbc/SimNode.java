@@ -1,7 +1,7 @@
 package dev.highlander.jdbc;
 
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

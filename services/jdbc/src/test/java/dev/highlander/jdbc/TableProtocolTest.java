@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.jdbc.SimTables.State;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

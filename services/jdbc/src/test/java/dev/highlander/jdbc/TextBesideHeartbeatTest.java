@@ -3,7 +3,7 @@ package dev.highlander.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.kit.Moment;
+import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.highlander.postgres;
 
-import dev.highlander.thread.Daemons;
+import dev.highlander.internal.thread.Daemons;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,6 @@
 package dev.highlander.postgres;
 
-import dev.highlander.thread.Daemons;
+import dev.highlander.internal.thread.Daemons;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

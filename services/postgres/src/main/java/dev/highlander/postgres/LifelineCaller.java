@@ -1,8 +1,8 @@
 package dev.highlander.postgres;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Certificates.Action;
-import dev.highlander.thread.Daemons;
 import dev.highlander.time.Time;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -2,7 +2,7 @@ package dev.highlander.postgres;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 
 /** News of the protocol for claimants. Claims and holds have numbers. */
 sealed interface Notice {

@@ -2,8 +2,8 @@ package dev.highlander.postgres;
 
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.kit.Sent;
-import dev.highlander.lock.kit.ServiceHold;
+import dev.highlander.spi.Sent;
+import dev.highlander.spi.ServiceHold;
 
 /** A key that the session holds. */
 final class PostgresHold extends ServiceHold {

@@ -15,7 +15,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
-import dev.highlander.lock.kit.Closing;
+import dev.highlander.spi.Closing;
 import dev.highlander.time.Time;
 import java.net.InetSocketAddress;
 import java.sql.Connection;

@@ -1,11 +1,11 @@
 package dev.highlander.postgres;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
-import dev.highlander.lock.kit.MessageBoard;
 import dev.highlander.postgres.SessionConnection.Notification;
-import dev.highlander.thread.Daemons;
+import dev.highlander.spi.MessageBoard;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

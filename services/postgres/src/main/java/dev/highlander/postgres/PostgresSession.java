@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
@@ -10,11 +11,10 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Listeners;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
-import dev.highlander.lock.kit.Conditions;
-import dev.highlander.lock.kit.MessageBoard;
-import dev.highlander.lock.kit.NoteBoard;
-import dev.highlander.lock.kit.Sent;
-import dev.highlander.thread.Daemons;
+import dev.highlander.spi.Conditions;
+import dev.highlander.spi.MessageBoard;
+import dev.highlander.spi.NoteBoard;
+import dev.highlander.spi.Sent;
 import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package dev.highlander.postgres;
 
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 import dev.highlander.time.Time;
 import org.jspecify.annotations.Nullable;
 

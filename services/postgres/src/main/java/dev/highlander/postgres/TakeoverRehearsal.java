@@ -8,7 +8,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 import dev.highlander.time.Time;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.highlander.postgres;
 
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

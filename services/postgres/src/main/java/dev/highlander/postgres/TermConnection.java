@@ -3,9 +3,9 @@ package dev.highlander.postgres;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.DetachedCall.Work;
-import dev.highlander.thread.Daemons;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;

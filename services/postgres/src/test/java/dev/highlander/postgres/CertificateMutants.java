@@ -1,9 +1,9 @@
 package dev.highlander.postgres;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.kit.Sent;
 import dev.highlander.postgres.SimLifelines.Flaw;
 import dev.highlander.postgres.SimLifelines.Listening;
+import dev.highlander.spi.Sent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

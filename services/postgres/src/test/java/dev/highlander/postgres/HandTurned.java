@@ -1,7 +1,7 @@
 package dev.highlander.postgres;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -9,7 +9,7 @@ import static dev.highlander.postgres.HandTurned.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Sent;
 import dev.highlander.postgres.Presence.Standing;
+import dev.highlander.spi.Sent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

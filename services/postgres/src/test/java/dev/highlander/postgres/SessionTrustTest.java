@@ -2,7 +2,7 @@ package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.lock.kit.Sent;
+import dev.highlander.spi.Sent;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
 package dev.highlander.postgres;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.kit.Sent;
 import dev.highlander.postgres.SimFault.Kind;
 import dev.highlander.postgres.SimFault.Moment;
 import dev.highlander.postgres.SimKeeping.Kept;
 import dev.highlander.postgres.SimMutants.Mutant;
 import dev.highlander.postgres.SimOptions.Mistake;
+import dev.highlander.spi.Sent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

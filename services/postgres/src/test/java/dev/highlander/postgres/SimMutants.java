@@ -2,10 +2,10 @@ package dev.highlander.postgres;
 
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.kit.Sent;
 import dev.highlander.postgres.SimFault.Kind;
 import dev.highlander.postgres.SimFault.Moment;
 import dev.highlander.postgres.SimOptions.Mistake;
+import dev.highlander.spi.Sent;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package dev.highlander.spring;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.lock.StuckChildException;
-import dev.highlander.lock.kit.Closing;
+import dev.highlander.spi.Closing;
 import dev.highlander.supervisor.Exit;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.highlander.lock.kit;
+package dev.highlander.spi;
 
 import dev.highlander.time.Time;
 

@@ -1,4 +1,4 @@
-package dev.highlander.thread;
+package dev.highlander.internal.thread;
 
 import java.security.PrivilegedAction;
 import java.util.function.Supplier;
