@@ -44,8 +44,8 @@ import picocli.CommandLine.Parameters;
                     + " theirs. When the key is lost (the database can't be reached, say) the command is stopped within"
                     + " the lease, killed if need be, and this node stands by again; that goes on for ever, however long"
                     + " an outage lasts. When the command ends by itself, the key is released and this node ends with the"
-                    + " command's status (--restart has it run again, on any node); that it has run is not remembered: if other nodes stand by, the next one runs"
-                    + " it.",
+                    + " command's status (--restart runs it again, on any node). If other nodes stand by, the next one"
+                    + " runs the command, unless --once-per finds that it has already succeeded.",
             "",
             "The command has the standard streams of this one, and HIGHLANDER_KEY, HIGHLANDER_TOKEN (a number that grows"
                     + " with each term, for resources that can refuse an older one) and HIGHLANDER_NODE in its"

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParseResult;
 
 /** Each option comes from the command line, else from its variable, else from the file, else it has its default. */
 class SettingsTest {
-    private static final Path GUIDE = Path.of("..", "docs", "command-line.md");
+    private static final Path GUIDE = Path.of("..", "docs", "command-line-reference.md");
 
     /** Of each option: its default, and two values that are not it. An option that is not here fails the test. */
     private static final Map<String, List<String>> SAMPLES = Map.ofEntries(
