@@ -38,6 +38,7 @@
     <module>highlander-bom</module>
     <module>highlander-core</module>
     <module>proof/servers</module>
+    <module>proof/explore</module>
     <module>highlander-testkit</module>
     <module>services/postgres</module>
     <module>services/jdbc</module>
@@ -151,6 +152,11 @@
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-embedded-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-explore</artifactId>
         <version>${project.version}</version>
       </dependency>
 

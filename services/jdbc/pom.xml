@@ -76,6 +76,11 @@
       <artifactId>highlander-embedded-postgres</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-explore</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Pools that applications have: their settings are read, and their connections are left alone. -->
     <dependency>
       <groupId>com.zaxxer</groupId>

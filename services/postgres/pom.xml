@@ -43,6 +43,11 @@
       <artifactId>highlander-embedded-postgres</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-explore</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Pools that applications have: what is read of them is tried on the real ones. -->
     <dependency>
       <groupId>com.zaxxer</groupId>

@@ -1,9 +1,9 @@
 package dev.highlander.cluster;
 
 import dev.highlander.cluster.ExploreNode.Input;
-import dev.highlander.testkit.explore.NodeTable;
-import dev.highlander.testkit.explore.Numbers;
-import dev.highlander.testkit.explore.Search;
+import dev.highlander.explore.NodeTable;
+import dev.highlander.explore.Numbers;
+import dev.highlander.explore.Search;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -1,6 +1,6 @@
 package dev.highlander.cluster;
 
-import dev.highlander.testkit.explore.Image;
+import dev.highlander.explore.Image;
 import java.util.Set;
 
 /** The state of a node. */

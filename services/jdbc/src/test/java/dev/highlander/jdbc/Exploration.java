@@ -1,9 +1,9 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.explore.Search;
 import dev.highlander.jdbc.ExploreWorld.Config;
 import dev.highlander.jdbc.ExploreWorld.Move;
 import dev.highlander.lock.Lease;
-import dev.highlander.testkit.explore.Search;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.explore.Image;
 import dev.highlander.jdbc.Reply.NodeRow;
 import dev.highlander.spi.Moment;
-import dev.highlander.testkit.explore.Image;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.explore.Numbers;
 import dev.highlander.jdbc.Reply.NodeRow;
 import dev.highlander.jdbc.SimTables.KeyRow;
 import dev.highlander.jdbc.SimTables.State;
-import dev.highlander.testkit.explore.Numbers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.explore.NodeTable;
+import dev.highlander.explore.Search;
 import dev.highlander.jdbc.ExploreNode.Input;
 import dev.highlander.jdbc.ExploreNode.Kind;
 import dev.highlander.jdbc.ExploreNode.Output;
 import dev.highlander.jdbc.SimTables.State;
 import dev.highlander.lock.Lease;
-import dev.highlander.testkit.explore.NodeTable;
-import dev.highlander.testkit.explore.Search;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -1,4 +1,4 @@
-package dev.highlander.testkit.explore;
+package dev.highlander.explore;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

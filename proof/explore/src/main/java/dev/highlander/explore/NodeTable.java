@@ -1,4 +1,4 @@
-package dev.highlander.testkit.explore;
+package dev.highlander.explore;
 
 import java.util.ArrayList;
 import java.util.Collections;

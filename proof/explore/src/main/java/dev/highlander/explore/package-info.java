@@ -1,0 +1,5 @@
+/**
+ * Explores every order of events of a few nodes that run the shipped classes. Only the tests of Highlander's lock services use it.
+ */
+@org.jspecify.annotations.NullMarked
+package dev.highlander.explore;
