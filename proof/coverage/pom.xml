@@ -74,11 +74,11 @@
               <destFile>${project.build.directory}/all.exec</destFile>
               <fileSets>
                 <fileSet>
-                  <directory>${project.basedir}/..</directory>
+                  <directory>${project.basedir}/../..</directory>
                   <includes>
                     <include>highlander-core/target/jacoco.exec</include>
                     <include>highlander-testkit/target/jacoco.exec</include>
-                    <include>highlander-postgres/target/jacoco.exec</include>
+                    <include>services/postgres/target/jacoco.exec</include>
                   </includes>
                 </fileSet>
               </fileSets>

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LauncherTest {
     private static final String LAUNCHER = "highlander";
     private static final String CLI = "highlander-cli/target/highlander.jar";
-    private static final String DEMO = "demo/target/highlander-demo.jar";
+    private static final String DEMO = "proof/demo/target/highlander-demo.jar";
 
     @TempDir
     private Path temp;
@@ -47,7 +47,7 @@ class LauncherTest {
         Files.copy(Path.of("..").resolve(packaged), checkout.resolve(packaged));
         Files.writeString(checkout.resolve("pom.xml"), "");
         for (String module :
-                List.of("highlander-core", "highlander-postgres", "highlander-cli", "embedded-postgres", "demo")) {
+                List.of("highlander-core", "services/postgres", "highlander-cli", "proof/servers", "proof/demo")) {
             Files.createDirectories(checkout.resolve(module).resolve("src/main/java"));
             Files.writeString(checkout.resolve(module).resolve("pom.xml"), "");
         }
@@ -56,7 +56,7 @@ class LauncherTest {
                 echo "$@" >>mvn.log
                 echo noise
                 for module; do case $module in
-                demo) mkdir -p demo/target; : >demo/target/highlander-demo.jar ;;
+                proof/demo) mkdir -p proof/demo/target; : >proof/demo/target/highlander-demo.jar ;;
                 highlander-cli) mkdir -p highlander-cli/target; : >highlander-cli/target/highlander.jar ;;
                 esac; done
                 cat
@@ -140,6 +140,17 @@ class LauncherTest {
         launch(); // a build that finds nothing to do must not be repeated for ever
         launch();
         assertThat(builds()).hasSize(3);
+    }
+
+    @Test
+    void builds_again_when_a_lock_service_has_changed() throws Exception {
+        launch();
+        age(checkout);
+
+        Files.writeString(checkout.resolve("services/postgres/src/main/java/New.java"), "");
+        launch();
+
+        assertThat(builds()).hasSize(2);
     }
 
     @Test

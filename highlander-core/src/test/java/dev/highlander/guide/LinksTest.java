@@ -9,32 +9,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Links between the pages of the guide lead to files and headings that exist. */
+/** Links between the pages of the repository lead to files and headings that exist. */
 class LinksTest {
-    private static final Path ROOT = Path.of("..");
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```");
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
     @Test
     void no_link_is_broken() throws IOException {
-        try (Stream<Path> guide = Files.walk(ROOT.resolve("docs"))) {
-            List<Path> pages = Stream.concat(
-                            Stream.of(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md")),
-                            guide.filter(file -> file.toString().endsWith(".md")))
-                    .toList();
+        List<Path> pages = Checkout.files(".md");
 
-            assertThat(pages)
-                    .hasSizeGreaterThan(10)
-                    .allSatisfy(page -> assertThat(LINK.matcher(text(page))
-                                    .results()
-                                    .filter(link -> !leadsSomewhere(page, link.group(1), link.group(2)))
-                                    .map(link -> link.group()))
-                            .isEmpty());
-        }
+        assertThat(pages)
+                .hasSizeGreaterThan(10)
+                .allSatisfy(page -> assertThat(LINK.matcher(text(page))
+                                .results()
+                                .filter(link -> !leadsSomewhere(page, link.group(1), link.group(2)))
+                                .map(link -> link.group()))
+                        .isEmpty());
     }
 
     private static boolean leadsSomewhere(Path page, String file, String anchor) {

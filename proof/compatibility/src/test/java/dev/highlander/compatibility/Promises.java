@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * <p>The folder {@code 0.2.0} has all that this release offers, which includes 0.1.0. Each later release has a folder with its
  * additions. The folder {@code unreleased} has what no release offers yet; a release renames it to its version.
  *
- * <p>{@code compatibility/record} adds new lines to {@code unreleased}, and never removes one. Remove a released line only if nobody
- * can miss it, such as a method that implementations no longer need.
+ * <p>{@code proof/compatibility/record} adds new lines to {@code unreleased}, and never removes one. Remove a released line only if
+ * nobody can miss it, such as a method that implementations no longer need.
  */
 public final class Promises {
     private static final Path FOLDER = Path.of("src/test/resources/promises");
@@ -57,7 +57,7 @@ public final class Promises {
                 complaint(
                         added,
                         "This version offers something that " + name + " lacks. If it is meant to be public, run"
-                                + " compatibility/record and commit the result."));
+                                + " proof/compatibility/record and commit the result."));
     }
 
     /** Fails if a released line is not among those of {@code today}. Use this where further lines come and go by chance. */

@@ -25,7 +25,7 @@ class PromisesTest {
     void something_new_fails_until_it_is_recorded_as_unreleased() throws IOException {
         List<String> today = List.of("first", "second", "third");
         assertThatThrownBy(() -> promises(false).areExactly(today))
-                .hasMessageContainingAll("compatibility/record", "third");
+                .hasMessageContainingAll("proof/compatibility/record", "third");
 
         promises(true).areExactly(today);
 

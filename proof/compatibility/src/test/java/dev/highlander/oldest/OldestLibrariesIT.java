@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -25,30 +24,39 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 @DisabledOnOs(OS.WINDOWS)
 class OldestLibrariesIT {
-    private static final List<String> COMMON =
-            List.of("core", "postgres", "jdbc", "cluster", "micrometer", "spring-boot", "spring-boot-test");
+    private static final List<String> MODULES = List.of(
+            "highlander-core",
+            "highlander-micrometer",
+            "highlander-testkit",
+            "services/postgres",
+            "services/jdbc",
+            "services/cluster",
+            "spring/boot",
+            "spring/boot-3",
+            "spring/boot-4",
+            "spring/test");
 
     @TempDir
     private Path directory;
 
     @Test
     void boot_3_5_0_and_the_oldest_driver_work() throws Exception {
-        check("3.5.0", "spring-boot-3", "postgresql-42.7.5.jar");
+        check("3.5.0", "spring/boot-3", "postgresql-42.7.5.jar");
     }
 
     @Test
     void boot_4_0_0_works() throws Exception {
-        check("4.0.0", "spring-boot-4", "postgresql-42.7.8.jar");
+        check("4.0.0", "spring/boot-4", "postgresql-42.7.8.jar");
     }
 
     private void check(String boot, String line, String driver) throws Exception {
         List<String> path = new ArrayList<>(libraries(boot));
         assertThat(path).anyMatch(jar -> jar.endsWith(driver));
-        Stream.concat(COMMON.stream(), Stream.of("spring-boot-3", "spring-boot-4", "testkit"))
-                .forEach(module -> path.add(classes(module).toString()));
+        MODULES.forEach(module -> path.add(classes(module).toString()));
 
-        assertThat(missing(path, List.of("postgres", "micrometer", "spring-boot", "spring-boot-test", line)))
-                .isEmpty();
+        List<String> withLibraries =
+                List.of("services/postgres", "highlander-micrometer", "spring/boot", "spring/test", line);
+        assertThat(missing(path, withLibraries)).isEmpty();
         assertThat(runApplication(path))
                 .containsPattern("(?m)^highlander: .*\"key\":\"reports\"")
                 .containsPattern("(?m)^health: .*\"highlander\":")
@@ -58,7 +66,9 @@ class OldestLibrariesIT {
     }
 
     private static Path classes(String module) {
-        return Path.of("..", "highlander-" + module, "target", "classes").toAbsolutePath();
+        Path classes = Path.of("../..", module, "target", "classes").toAbsolutePath();
+        assertThat(classes).isDirectory();
+        return classes;
     }
 
     private List<String> libraries(String boot) throws Exception {
