@@ -3,7 +3,6 @@ package dev.highlander;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
-import dev.highlander.spi.Closing;
 import dev.highlander.supervisor.Supervisor;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -91,7 +90,6 @@ final class OpenSingletons {
         List<OpenSingleton> latestFirst = closedBy(Closer.HOOK);
         Set<Locks> locks = locksOf(latestFirst);
         locks.addAll(locksOf(closedBy(Closer.SUPERVISOR)));
-        boolean handsOver = hasChild(latestFirst) || hasChild(closedBy(Closer.SUPERVISOR));
         Supervisor.closeAll();
         Collections.reverse(latestFirst);
         for (OpenSingleton singleton : latestFirst) {
@@ -100,22 +98,10 @@ final class OpenSingletons {
         for (OpenSingleton singleton : latestFirst) {
             close(singleton);
         }
-        if (handsOver) {
-            Closing.pauseForHandover();
-        }
         locks.removeAll(locksOf(closedBy(Closer.SUPERVISOR)));
         for (Locks each : locks) {
             close(each);
         }
-    }
-
-    private static boolean hasChild(List<OpenSingleton> singletons) {
-        for (OpenSingleton singleton : singletons) {
-            if (singleton.state().hasChild()) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static Set<Locks> locksOf(List<OpenSingleton> singletons) {

@@ -17,22 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Closing {
     private static final int NAMED = 10;
 
-    /** About as long as a handover between new JVMs takes on a small machine. */
-    private static final long HANDOVER_MILLIS = 20;
-
     private Closing() {}
-
-    /**
-     * Pauses a shutdown for a moment after it has stopped a child. The rest of the shutdown would take processor time from the
-     * thread that releases the key, and from a successor on the same machine. An interrupt ends the pause, and is restored.
-     */
-    public static void pauseForHandover() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(HANDOVER_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
 
     /**
      * Waits until the service has ended, but no longer than a lease: after that the others know without being told. Waits on after an

@@ -14,7 +14,6 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.StuckChildException;
-import dev.highlander.spi.Closing;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Exit.Kind;
 import java.net.URI;
@@ -222,16 +221,12 @@ public final class Run {
         if (started == null) {
             return;
         }
-        boolean handsOver = started.state().hasChild();
         try {
             started.close();
         } catch (StuckChildException e) {
             // The account has told so. It has been sent SIGKILL, so it ends when the kernel lets it.
         }
         Exit exit = started.closed().toCompletableFuture().join();
-        if (handsOver) {
-            Closing.pauseForHandover();
-        }
         end(exit, LAST_OUTPUT_NANOS);
         LogSetup.end();
         status(exit).ifPresent(status -> Runtime.getRuntime().halt(status));

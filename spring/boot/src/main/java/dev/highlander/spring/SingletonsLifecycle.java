@@ -3,7 +3,6 @@ package dev.highlander.spring;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.lock.StuckChildException;
-import dev.highlander.spi.Closing;
 import dev.highlander.supervisor.Exit;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -219,8 +218,6 @@ final class SingletonsLifecycle implements SmartLifecycle, SmartInitializingSing
             stopped = new CountDownLatch(1);
         }
         Collections.reverse(latestFirst);
-        boolean handsOver =
-                latestFirst.stream().anyMatch(singleton -> singleton.state().hasChild());
         CountDownLatch closing = new CountDownLatch(latestFirst.size());
         for (Singleton singleton : latestFirst) {
             Thread closer = new Thread(() -> close(singleton, closing), "highlander-stop " + singleton.key());
@@ -230,9 +227,6 @@ final class SingletonsLifecycle implements SmartLifecycle, SmartInitializingSing
         alive.countDown();
         try {
             closing.await();
-            if (handsOver) {
-                Closing.pauseForHandover();
-            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // they go on closing, on threads of their own
         }
