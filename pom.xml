@@ -40,8 +40,8 @@
     <module>proof/servers</module>
     <module>proof/explore</module>
     <module>highlander-testkit</module>
-    <module>services/postgres</module>
     <module>services/jdbc</module>
+    <module>services/postgres</module>
     <module>highlander-micrometer</module>
     <module>services/cluster</module>
     <module>spring/boot</module>

@@ -26,6 +26,10 @@
       <artifactId>highlander-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-jdbc</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -85,39 +89,6 @@
       <version>${agroal.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Other drivers that TermDataSource is tried with. -->
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <version>${h2.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.mariadb.jdbc</groupId>
-      <artifactId>mariadb-java-client</artifactId>
-      <version>${mariadb-java-client.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- For log-ins by Windows and by password plugins. -->
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.mysql</groupId>
-      <artifactId>mysql-connector-j</artifactId>
-      <version>${mysql-connector-j.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- For its other protocol. -->
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>protobuf-java</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -146,11 +117,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
-          <!-- Agroal's API finds its pool by name, and JDBC its drivers. -->
+          <!-- The tests reach these pools through the class Pool of the servers. -->
           <ignoredUnusedDeclaredDependencies>
-            <dependency>io.agroal:agroal-pool</dependency>
-            <dependency>org.mariadb.jdbc:mariadb-java-client</dependency>
-            <dependency>com.mysql:mysql-connector-j</dependency>
+            <dependency>io.agroal</dependency>
+            <dependency>com.mchange</dependency>
+            <dependency>org.apache.commons:commons-dbcp2</dependency>
+            <dependency>org.apache.tomcat</dependency>
           </ignoredUnusedDeclaredDependencies>
         </configuration>
       </plugin>

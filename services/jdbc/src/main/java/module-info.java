@@ -1,4 +1,4 @@
-/** Highlander's lock service in ordinary tables, through JDBC. */
+/** Highlander's lock service in ordinary tables, through JDBC, and a data source whose connections end with a term. */
 @org.jspecify.annotations.NullMarked
 module dev.highlander.jdbc {
     requires transitive dev.highlander.core;
@@ -6,4 +6,5 @@ module dev.highlander.jdbc {
     requires static org.jspecify;
 
     exports dev.highlander.jdbc;
+    exports dev.highlander.jdbc.datasource;
 }

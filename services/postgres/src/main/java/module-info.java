@@ -3,6 +3,7 @@
 module dev.highlander.postgres {
     requires transitive dev.highlander.core;
     requires transitive java.sql;
+    requires transitive dev.highlander.jdbc;
     requires org.postgresql.jdbc;
     requires static java.naming; // a supertype of the driver's data sources, where compiling looks it up
     requires static org.jspecify;

@@ -8,7 +8,6 @@
  *   <li>the ledger: {@code Ledger…}
  *   <li>certificates of death: {@code Lifeline}, which answers, and {@code LifelineCaller}, which asks; {@code Certificates}
  *   <li>URLs and settings of the driver: {@code DatabaseUrl}, {@code Libpq…}, {@code DriverSettings}
- *   <li>for users' own work with a database: {@link dev.highlander.postgres.TermDataSource}
  * </ul>
  */
 @NullMarked

@@ -1,9 +1,9 @@
 package dev.highlander.guide;
 
 import dev.highlander.Highlander;
+import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.lock.Locks;
 import dev.highlander.postgres.PostgresLocks;
-import dev.highlander.postgres.TermDataSource;
 import dev.highlander.supervisor.Restart;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -2,9 +2,9 @@ package dev.highlander.guide;
 
 import dev.highlander.Highlander;
 import dev.highlander.Term;
+import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.lock.Locks;
 import dev.highlander.postgres.PostgresLocks;
-import dev.highlander.postgres.TermDataSource;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

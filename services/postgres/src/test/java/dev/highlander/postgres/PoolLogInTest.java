@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.embedded.PgBouncer;
+import dev.highlander.embedded.Pool;
+import dev.highlander.embedded.Pool.LogIn;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.embedded.ServerCertificate;
 import dev.highlander.lock.Key;
-import dev.highlander.postgres.Pool.LogIn;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -9,9 +9,10 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.WhenStuck;
+import dev.highlander.embedded.Pool;
+import dev.highlander.embedded.Pool.LogIn;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Key;
-import dev.highlander.postgres.Pool.LogIn;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A child waits for a database that answers nothing any more, and its key is lost. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
+@SuppressWarnings("deprecation") // the released class, and through it the one that replaces it
 final class TermDataSourceTest {
     private static final Key KEY = Key.of("relay");
 

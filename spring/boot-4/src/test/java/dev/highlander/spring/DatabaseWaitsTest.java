@@ -7,7 +7,7 @@ import dev.highlander.WhenStuck;
 import dev.highlander.lock.Bounds;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.TermDataSource;
+import dev.highlander.jdbc.datasource.TermDataSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.postgres.PostgresLocks;
 import java.net.URL;
@@ -33,8 +34,9 @@ final class DriverOfAnotherClassLoaderTest {
     void it_connects_all_the_same() throws Exception {
         try (URLClassLoader server =
                         new URLClassLoader(new URL[] {placeOf(Driver.class)}, ClassLoader.getPlatformClassLoader());
-                URLClassLoader application =
-                        new URLClassLoader(new URL[] {placeOf(Locks.class), placeOf(PostgresLocks.class)}, server)) {
+                URLClassLoader application = new URLClassLoader(
+                        new URL[] {placeOf(Locks.class), placeOf(JdbcLocks.class), placeOf(PostgresLocks.class)},
+                        server)) {
             Class<?> theirs = application.loadClass(PostgresLocks.class.getName());
             assertThat(theirs).isNotSameAs(PostgresLocks.class);
             Thread.currentThread().setContextClassLoader(server);

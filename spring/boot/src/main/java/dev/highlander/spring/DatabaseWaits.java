@@ -1,9 +1,9 @@
 package dev.highlander.spring;
 
 import dev.highlander.WhenStuck;
+import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.TermDataSource;
 import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;

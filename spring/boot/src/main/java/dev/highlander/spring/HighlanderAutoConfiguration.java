@@ -90,7 +90,7 @@ public class HighlanderAutoConfiguration {
 
     /** Static, since it has to be there before all data sources. */
     @Bean(TermConnections.BEAN)
-    @ConditionalOnClass(name = "dev.highlander.postgres.TermDataSource")
+    @ConditionalOnClass(name = "dev.highlander.jdbc.datasource.TermDataSource")
     @ConditionalOnSwitch("highlander.abort-connections")
     static TermConnections highlanderTermConnections() {
         return new TermConnections();

@@ -1,12 +1,12 @@
 package dev.highlander.spring;
 
+import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresLocks;
-import dev.highlander.postgres.TermDataSource;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;

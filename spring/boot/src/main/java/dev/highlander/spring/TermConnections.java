@@ -2,7 +2,7 @@ package dev.highlander.spring;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.Term;
-import dev.highlander.postgres.TermDataSource;
+import dev.highlander.jdbc.datasource.TermDataSource;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -116,10 +116,16 @@ final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostProcesso
     }
 
     private static final class Tie implements MethodInterceptor {
+        /** The deprecated class is known by name only, because its module may be absent. */
+        private static final Set<String> NAMES =
+                Set.of(TermDataSource.class.getName(), "dev.highlander.postgres.TermDataSource");
+
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
             if (!takesConnection(call.getMethod())) {
-                return call.getArguments()[0] == TermDataSource.class ? itself(call) : call.proceed();
+                return call.getArguments()[0] instanceof Class<?> type && NAMES.contains(type.getName())
+                        ? itself(call, type)
+                        : call.proceed();
             }
             try {
                 return Term.current().isPresent() ? tied(call).getConnection() : call.proceed();
@@ -131,9 +137,9 @@ final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostProcesso
         }
 
         /** So that others can see whether a data source is tied, through any wrapper. */
-        private static Object itself(MethodInvocation call) {
+        private static Object itself(MethodInvocation call, Class<?> type) throws ReflectiveOperationException {
             return call.getMethod().getName().equals("unwrap")
-                    ? TermDataSource.of((DataSource) ((ProxyMethodInvocation) call).getProxy())
+                    ? type.getMethod("of", DataSource.class).invoke(null, ((ProxyMethodInvocation) call).getProxy())
                     : true;
         }
 

@@ -1,4 +1,4 @@
-package dev.highlander.postgres;
+package dev.highlander.jdbc.datasource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,12 +11,14 @@ import dev.highlander.State;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
+import dev.highlander.embedded.Pool;
+import dev.highlander.embedded.Pool.LogIn;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.embedded.ServerCertificate;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
-import dev.highlander.postgres.Pool.LogIn;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.net.URI;

@@ -1,6 +1,4 @@
-package dev.highlander.postgres;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package dev.highlander.embedded;
 
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,11 +13,11 @@ import java.util.Base64;
  * @param certificate the certificate
  * @param key its private key
  */
-record ServerCertificate(String certificate, String key) {
+public record ServerCertificate(String certificate, String key) {
     private static final String SECRET = "changeit";
 
     /** For {@code names} as {@code keytool} writes them, such as {@code ip:127.0.0.1}. */
-    static ServerCertificate of(Path directory, String names) throws Exception {
+    public static ServerCertificate of(Path directory, String names) throws Exception {
         Path store = directory.resolve("certificate-" + names.replaceAll("\\W", "-") + ".p12");
         Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
@@ -44,7 +42,9 @@ record ServerCertificate(String certificate, String key) {
                 .redirectErrorStream(true)
                 .start();
         String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(keytool.waitFor()).as(said).isZero();
+        if (keytool.waitFor() != 0) {
+            throw new IllegalStateException("keytool failed: " + said);
+        }
         KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(store)) {
             keys.load(in, SECRET.toCharArray());

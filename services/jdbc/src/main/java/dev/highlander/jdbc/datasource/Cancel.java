@@ -1,4 +1,4 @@
-package dev.highlander.postgres;
+package dev.highlander.jdbc.datasource;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;

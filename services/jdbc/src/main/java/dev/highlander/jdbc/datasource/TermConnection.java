@@ -1,11 +1,11 @@
-package dev.highlander.postgres;
+package dev.highlander.jdbc.datasource;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.jdbc.datasource.DetachedCall.Work;
 import dev.highlander.lock.Subscription;
-import dev.highlander.postgres.DetachedCall.Work;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class TermConnection {
+    /** Users configure this logger by the name that it was released with. */
     static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
 
     static final String ADVICE =

@@ -1,4 +1,4 @@
-package dev.highlander.postgres;
+package dev.highlander.jdbc.datasource;
 
 import dev.highlander.internal.thread.Daemons;
 import java.sql.SQLException;

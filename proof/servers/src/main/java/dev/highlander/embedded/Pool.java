@@ -1,4 +1,4 @@
-package dev.highlander.postgres;
+package dev.highlander.embedded;
 
 import com.mchange.v2.c3p0.ComboPooledDataSource;
 import com.zaxxer.hikari.HikariDataSource;
@@ -17,23 +17,23 @@ import org.apache.commons.dbcp2.BasicDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Pools that applications have, each with what it offers for a log-in that changes. */
-enum Pool {
+public enum Pool {
     HIKARI {
         @Override
-        DataSource open(LogIn logIn, Map<String, String> more) {
+        public DataSource open(LogIn logIn, Map<String, String> more) {
             HikariDataSource pool = hikari(logIn, more);
             pool.setJdbcUrl(logIn.url);
             return pool;
         }
 
         @Override
-        void rotate(DataSource pool, LogIn logIn) {
+        public void rotate(DataSource pool, LogIn logIn) {
             ((HikariDataSource) pool).getHikariConfigMXBean().setPassword(logIn.password);
         }
     },
     HIKARI_WITH_A_CLASS {
         @Override
-        DataSource open(LogIn logIn, Map<String, String> more) {
+        public DataSource open(LogIn logIn, Map<String, String> more) {
             HikariDataSource pool = hikari(logIn, more);
             pool.setDataSourceClassName(PGSimpleDataSource.class.getName());
             pool.addDataSourceProperty("url", logIn.url);
@@ -41,14 +41,14 @@ enum Pool {
         }
 
         @Override
-        void rotate(DataSource pool, LogIn logIn) {
+        public void rotate(DataSource pool, LogIn logIn) {
             HIKARI.rotate(pool, logIn);
         }
     },
     /** Since version 7. */
     HIKARI_WITH_A_PROVIDER {
         @Override
-        DataSource open(LogIn logIn, Map<String, String> more) throws SQLException {
+        public DataSource open(LogIn logIn, Map<String, String> more) throws SQLException {
             HikariDataSource pool = (HikariDataSource) HIKARI.open(logIn, more);
             pool.setUsername(null);
             pool.setPassword(null);
@@ -58,7 +58,7 @@ enum Pool {
     },
     TOMCAT {
         @Override
-        DataSource open(LogIn logIn, Map<String, String> more) {
+        public DataSource open(LogIn logIn, Map<String, String> more) {
             var pool = new org.apache.tomcat.jdbc.pool.DataSource();
             pool.setUrl(logIn.url);
             pool.setDriverClassName(org.postgresql.Driver.class.getName());
@@ -70,13 +70,13 @@ enum Pool {
         }
 
         @Override
-        void rotate(DataSource pool, LogIn logIn) {
+        public void rotate(DataSource pool, LogIn logIn) {
             ((org.apache.tomcat.jdbc.pool.DataSource) pool).setPassword(logIn.password);
         }
     },
     DBCP {
         @Override
-        DataSource open(LogIn logIn, Map<String, String> more) {
+        public DataSource open(LogIn logIn, Map<String, String> more) {
             BasicDataSource pool = new BasicDataSource();
             pool.setUrl(logIn.url);
             pool.setUsername(logIn.user);
@@ -86,13 +86,13 @@ enum Pool {
         }
 
         @Override
-        void rotate(DataSource pool, LogIn logIn) {
+        public void rotate(DataSource pool, LogIn logIn) {
             ((BasicDataSource) pool).setPassword(logIn.password);
         }
     },
     C3P0 {
         @Override
-        DataSource open(LogIn logIn, Map<String, String> more) {
+        public DataSource open(LogIn logIn, Map<String, String> more) {
             ComboPooledDataSource pool = new ComboPooledDataSource();
             pool.setProperties(properties(more));
             pool.setJdbcUrl(logIn.url);
@@ -105,14 +105,14 @@ enum Pool {
         }
 
         @Override
-        void rotate(DataSource pool, LogIn logIn) {
+        public void rotate(DataSource pool, LogIn logIn) {
             ((ComboPooledDataSource) pool).setPassword(logIn.password);
         }
     },
     /** As Quarkus sets it up: a provider of its own makes the password. */
     AGROAL {
         @Override
-        DataSource open(LogIn logIn, Map<String, String> more) throws SQLException {
+        public DataSource open(LogIn logIn, Map<String, String> more) throws SQLException {
             AgroalSecurityProvider provider =
                     part -> part == logIn ? new SimplePassword(logIn.password).asProperties() : null;
             return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
@@ -129,7 +129,7 @@ enum Pool {
     },
     THE_DRIVERS_OWN {
         @Override
-        DataSource open(LogIn logIn, Map<String, String> more) throws SQLException {
+        public DataSource open(LogIn logIn, Map<String, String> more) throws SQLException {
             PGSimpleDataSource source = new PGSimpleDataSource();
             source.setUrl(logIn.url);
             source.setUser(logIn.user);
@@ -141,18 +141,18 @@ enum Pool {
         }
 
         @Override
-        void rotate(DataSource pool, LogIn logIn) {
+        public void rotate(DataSource pool, LogIn logIn) {
             ((PGSimpleDataSource) pool).setPassword(logIn.password);
         }
     };
 
     /** Where and as whom; the password may change. */
-    static final class LogIn {
-        final String url;
-        final String user;
-        volatile String password;
+    public static final class LogIn {
+        public final String url;
+        public final String user;
+        public volatile String password;
 
-        LogIn(String url, String user, String password) {
+        public LogIn(String url, String user, String password) {
             this.url = url;
             this.user = user;
             this.password = password;
@@ -160,10 +160,10 @@ enum Pool {
     }
 
     /** Makes the pool, with {@code more} for the driver beside the URL. It has no connection yet. */
-    abstract DataSource open(LogIn logIn, Map<String, String> more) throws SQLException;
+    public abstract DataSource open(LogIn logIn, Map<String, String> more) throws SQLException;
 
     /** Tells the pool of the new password, if it does not ask. */
-    void rotate(DataSource pool, LogIn logIn) {}
+    public void rotate(DataSource pool, LogIn logIn) {}
 
     private static HikariDataSource hikari(LogIn logIn, Map<String, String> more) {
         HikariDataSource pool = new HikariDataSource();
