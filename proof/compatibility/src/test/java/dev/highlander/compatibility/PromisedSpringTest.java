@@ -87,7 +87,9 @@ class PromisedSpringTest {
     private void bean(String configuration, MethodMetadata bean) {
         String type = bean.getReturnTypeName();
         if (!type.startsWith(OURS)
-                || Modifier.isPublic(ClassUtils.resolveClassName(type, null).getModifiers())) {
+                || (!type.contains(".internal.")
+                        && Modifier.isPublic(
+                                ClassUtils.resolveClassName(type, null).getModifiers()))) {
             lines.add(configuration + " makes " + bean.getMethodName() + ": " + type);
         }
     }

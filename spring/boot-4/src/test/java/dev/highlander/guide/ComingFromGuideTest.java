@@ -34,9 +34,8 @@ class ComingFromGuideTest {
     }
 
     private static void assertRuns(Class<?> application, String key) throws Exception {
-        String program = Files.readString(Path.of(
-                        "../boot-4/src/test/java/dev/highlander/guide",
-                        application.getSimpleName() + ".java"))
+        String program = Files.readString(
+                        Path.of("../boot-4/src/test/java/dev/highlander/guide", application.getSimpleName() + ".java"))
                 .replaceFirst("^package .*;\n\n", "");
         assertThat(Files.readString(Path.of("../../docs/coming-from.md"))).contains("```java\n" + program + "```");
 

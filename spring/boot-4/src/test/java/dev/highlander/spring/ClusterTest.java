@@ -10,6 +10,8 @@ import dev.highlander.embedded.Ports;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.HighlanderProperties.Cluster.Detection;
+import dev.highlander.spring.internal.actuator.LastTransitions;
+import dev.highlander.spring.internal.actuator.LocksWatch;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

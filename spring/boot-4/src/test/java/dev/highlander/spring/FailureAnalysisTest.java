@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.Term;
+import dev.highlander.spring.internal.SetupFailureAnalyzer;
 import dev.highlander.supervisor.ChildSpec;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;

@@ -7,20 +7,20 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Applications on fake locks that go by the real clock. */
-final class Fakes {
+public final class Fakes {
     private Fakes() {}
 
     /** Whose keys are granted at once. */
-    static ApplicationContextRunner granted() {
+    public static ApplicationContextRunner granted() {
         return on(FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic());
     }
 
-    static ApplicationContextRunner on(FakeLocks locks) {
+    public static ApplicationContextRunner on(FakeLocks locks) {
         return plain().withBean(FakeLocks.class, () -> locks);
     }
 
     /** With whatever locks it is configured for. */
-    static ApplicationContextRunner plain() {
+    public static ApplicationContextRunner plain() {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         HighlanderAutoConfiguration.class, HighlanderSchedulingAutoConfiguration.class));

@@ -23,8 +23,7 @@ class ListenerRecipeTest {
 
     @Test
     void the_page_shows_what_is_tried_here() throws Exception {
-        String program = Files.readString(
-                        Path.of("../boot-4/src/test/java/dev/highlander/guide/OrderListener.java"))
+        String program = Files.readString(Path.of("../boot-4/src/test/java/dev/highlander/guide/OrderListener.java"))
                 .replaceFirst("^package .*;\n\n", "");
 
         assertThat(Files.readString(Path.of("../../docs/recipes.md"))).contains("```java\n" + program + "```");

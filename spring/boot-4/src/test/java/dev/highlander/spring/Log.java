@@ -8,7 +8,7 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 /** What is logged by {@link System.Logger} while this is open. */
-final class Log implements AutoCloseable {
+public final class Log implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
     private final Handler handler = new Handler() {
@@ -32,16 +32,16 @@ final class Log implements AutoCloseable {
         logger.addHandler(handler);
     }
 
-    static Log of(String name) {
+    public static Log of(String name) {
         return new Log(Logger.getLogger(name));
     }
 
-    List<String> all() {
+    public List<String> all() {
         return lines;
     }
 
     /** The first line with that in it, once it has come. */
-    String awaits(String part) throws InterruptedException {
+    public String awaits(String part) throws InterruptedException {
         long end = System.nanoTime() + 120_000_000_000L;
         synchronized (lines) {
             while (true) {

@@ -5,14 +5,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** What ran, in order, and a body that runs until it is interrupted. */
-final class Ran {
+public final class Ran {
     private final LinkedBlockingQueue<String> told = new LinkedBlockingQueue<>();
 
-    void tell(String what) {
+    public void tell(String what) {
         told.add(what);
     }
 
-    void untilInterrupted(String name) throws InterruptedException {
+    public void untilInterrupted(String name) throws InterruptedException {
         tell(name + " began");
         try {
             new CountDownLatch(1).await();
@@ -22,17 +22,17 @@ final class Ran {
     }
 
     /** The next thing that was told, which comes within two minutes or never. */
-    String next() throws InterruptedException {
+    public String next() throws InterruptedException {
         String next = told.poll(120, TimeUnit.SECONDS);
         return next == null ? "nothing within two minutes" : next;
     }
 
     /** Waits until something was told, and leaves it to be taken. */
-    void awaitAny() throws InterruptedException {
+    public void awaitAny() throws InterruptedException {
         told.put(next());
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return told.isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
 import dev.highlander.lock.Lease;
+import dev.highlander.spring.internal.connections.TermConnections;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.util.List;

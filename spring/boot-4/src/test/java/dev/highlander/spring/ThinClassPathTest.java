@@ -71,7 +71,7 @@ class ThinClassPathTest {
                         "dev.highlander.spring.OnSwitchCondition",
                         "dev.highlander.spring.LocksHealth",
                         "dev.highlander.spring.HighlanderSchedulingAutoConfiguration",
-                        "dev.highlander.spring.ScheduledProcessorInstaller",
+                        "dev.highlander.spring.internal.scheduled.ScheduledProcessorInstaller",
                         "dev.highlander.spring.ClusterSingleton",
                         "dev.highlander.supervisor.Restart", // which that one has
                         "dev.highlander.supervisor.Exit",
@@ -85,12 +85,13 @@ class ThinClassPathTest {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** Of a jar, or of the classes of a module: {@code <module>/target/classes}. */
+    /** The artifact of a jar, or of the classes of a module: {@code <module>/target/classes}. */
     private static String artifact(Path entry) {
-        Path name = entry.endsWith(Path.of("target", "classes"))
-                ? entry.getParent().getParent().getFileName()
-                : entry.getFileName();
-        return name.toString();
+        if (!entry.endsWith(Path.of("target", "classes"))) {
+            return entry.getFileName().toString();
+        }
+        Path module = entry.getParent().getParent();
+        return (module.getParent().endsWith("services") ? "highlander-" : "") + module.getFileName();
     }
 
     private String output(List<String> options, String... arguments) throws IOException, InterruptedException {

@@ -2,6 +2,10 @@ package dev.highlander.spring;
 
 import dev.highlander.Highlander;
 import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.actuator.HighlanderInfo;
+import dev.highlander.spring.internal.actuator.HighlanderWebExtension;
+import dev.highlander.spring.internal.actuator.LastTransitions;
+import dev.highlander.spring.internal.actuator.LocksWatch;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;

@@ -5,6 +5,21 @@ import dev.highlander.Location;
 import dev.highlander.SingletonListener;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.actuator.LastTransitions;
+import dev.highlander.spring.internal.actuator.LocksWatch;
+import dev.highlander.spring.internal.connections.PoolWaitCheck;
+import dev.highlander.spring.internal.connections.TermConnections;
+import dev.highlander.spring.internal.locks.InitializedDatabase;
+import dev.highlander.spring.internal.locks.LockProblems;
+import dev.highlander.spring.internal.locks.LocksFactory;
+import dev.highlander.spring.internal.locks.TestAdvice;
+import dev.highlander.spring.internal.scheduled.Ticks;
+import dev.highlander.spring.internal.singleton.OtherContextCheck;
+import dev.highlander.spring.internal.singleton.RetryGuard;
+import dev.highlander.spring.internal.singleton.SingletonsLifecycle;
+import dev.highlander.spring.internal.singleton.StartFailureLog;
+import dev.highlander.spring.internal.singleton.TransitionEvents;
+import dev.highlander.spring.internal.singleton.UnguardedCallCheck;
 import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
@@ -71,21 +86,21 @@ public class HighlanderAutoConfiguration {
 
     /** Static, since it has to be there before all other beans. */
     @Bean
-    static DetourCheck highlanderDetourCheck() {
-        return new DetourCheck();
+    static UnguardedCallCheck highlanderDetourCheck() {
+        return new UnguardedCallCheck();
     }
 
     /** Static, since it has to be there before all other beans. */
     @Bean
-    static Attempts highlanderAttempts(ConfigurableListableBeanFactory beans) {
-        return new Attempts(beans);
+    static RetryGuard highlanderAttempts(ConfigurableListableBeanFactory beans) {
+        return new RetryGuard(beans);
     }
 
     /** Not lazy, even if all other beans are, because nobody asks for this one. */
     @Bean
     @Lazy(false)
-    OtherContexts highlanderOtherContexts(ConfigurableListableBeanFactory beans) {
-        return new OtherContexts(beans);
+    OtherContextCheck highlanderOtherContexts(ConfigurableListableBeanFactory beans) {
+        return new OtherContextCheck(beans);
     }
 
     /** Static, since it has to be there before all data sources. */
@@ -102,8 +117,8 @@ public class HighlanderAutoConfiguration {
     }
 
     @Bean
-    StartFailures highlanderStartFailures() {
-        return new StartFailures();
+    StartFailureLog highlanderStartFailures() {
+        return new StartFailureLog();
     }
 
     @Bean
@@ -156,7 +171,7 @@ public class HighlanderAutoConfiguration {
         try {
             ChildSpec unused = highlander.wrap(ChildSpec.task("any", () -> {}));
         } catch (IllegalArgumentException e) {
-            throw Problems.badLease(e);
+            throw LockProblems.badLease(e);
         }
     }
 
@@ -180,7 +195,7 @@ public class HighlanderAutoConfiguration {
         return new SingletonsLifecycle(
                 highlander,
                 beans,
-                DatabaseWaits.of(locks.guarantee(), properties.whenStuck()),
+                PoolWaitCheck.of(locks.guarantee(), properties.whenStuck()),
                 TestAdvice.of(beans, locks),
                 properties.phase(),
                 patienceOfSpring,

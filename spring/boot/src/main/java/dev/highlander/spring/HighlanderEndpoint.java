@@ -8,6 +8,10 @@ import dev.highlander.State;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.actuator.LastTransitions;
+import dev.highlander.spring.internal.actuator.LocksWatch;
+import dev.highlander.spring.internal.actuator.Reachability;
+import dev.highlander.spring.internal.actuator.SingletonReports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -169,9 +173,9 @@ public final class HighlanderEndpoint {
         boolean ready = watch.isReady();
         List<SingletonReport> reports = new ArrayList<>();
         for (Singleton singleton : singletons) {
-            reports.add(SingletonReport.of(
+            reports.add(SingletonReports.of(
                     singleton,
-                    new SingletonReport.Facts(
+                    new SingletonReports.Facts(
                             verdict,
                             ready,
                             locks.node().name(),
@@ -215,7 +219,7 @@ public final class HighlanderEndpoint {
             for (Locator locator : asked) {
                 locator.await(Location::isKnown, Duration.ofNanos(Math.max(0, end - System.nanoTime())))
                         .ifPresent(where -> holders.computeIfPresent(
-                                locator.key(), (key, holder) -> SingletonReport.complete(holder, where)));
+                                locator.key(), (key, holder) -> SingletonReports.complete(holder, where)));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

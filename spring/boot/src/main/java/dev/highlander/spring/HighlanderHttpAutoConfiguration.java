@@ -1,6 +1,8 @@
 package dev.highlander.spring;
 
 import dev.highlander.Highlander;
+import dev.highlander.spring.internal.http.ReactiveSingletonRequestsInstaller;
+import dev.highlander.spring.internal.http.SingletonRequestsInstaller;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

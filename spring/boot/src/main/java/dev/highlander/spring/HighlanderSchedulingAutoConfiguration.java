@@ -1,5 +1,6 @@
 package dev.highlander.spring;
 
+import dev.highlander.spring.internal.scheduled.ScheduledProcessorInstaller;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 

@@ -3,10 +3,12 @@ package dev.highlander.spring;
 import dev.highlander.Highlander;
 import dev.highlander.State;
 import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.actuator.LocksWatch;
+import dev.highlander.spring.internal.actuator.Reachability;
+import dev.highlander.spring.internal.actuator.SingletonReports;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /**
  * Whether this instance is well: its lock service is there, and nothing is stuck. A standby is well. For the health
@@ -34,7 +36,7 @@ public final class LocksHealth {
     /** How it is now; from any thread, without I/O. */
     public Report report() {
         Reachability.Verdict verdict = watch.verdict();
-        List<String> stuck = keys(highlander, state -> state == State.STUCK);
+        List<String> stuck = SingletonReports.keys(highlander, state -> state == State.STUCK);
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("node", locks.node().name());
         details.put("locks", verdict.text());
@@ -55,14 +57,5 @@ public final class LocksHealth {
             details.put("standstills", standstills);
         }
         return new Report(verdict.well() && stuck.isEmpty(), details);
-    }
-
-    /** The keys of the singletons that are in one of those states, sorted. */
-    static List<String> keys(Highlander highlander, Predicate<State> states) {
-        return highlander.singletons().stream()
-                .filter(singleton -> states.test(singleton.state()))
-                .map(singleton -> singleton.key().toString())
-                .sorted()
-                .toList();
     }
 }

@@ -5,6 +5,7 @@ import dev.highlander.Location;
 import dev.highlander.Locator;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
+import dev.highlander.spring.internal.http.SingletonRoutes;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.springframework.web.reactive.function.client.ClientRequest;

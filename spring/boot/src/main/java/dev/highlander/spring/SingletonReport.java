@@ -1,14 +1,5 @@
 package dev.highlander.spring;
 
-import dev.highlander.Location;
-import dev.highlander.Singleton;
-import dev.highlander.State;
-import dev.highlander.Term;
-import dev.highlander.Transition;
-import dev.highlander.lock.Holder;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,15 +38,7 @@ public record SingletonReport(
             String node,
             @Nullable String address,
             @Nullable Long token,
-            @Nullable String since) {
-        static HolderReport of(Holder holder) {
-            return new HolderReport(
-                    holder.node(),
-                    holder.address().orElse(null),
-                    holder.token().isPresent() ? holder.token().getAsLong() : null,
-                    holder.since().map(Object::toString).orElse(null));
-        }
-    }
+            @Nullable String since) {}
 
     /**
      * A step from one state to another.
@@ -71,114 +54,5 @@ public record SingletonReport(
             String to,
             String reason,
             String at,
-            @Nullable String cause) {
-        static TransitionReport of(Transition transition) {
-            return new TransitionReport(
-                    transition.from().name(),
-                    transition.to().name(),
-                    transition.reason().name(),
-                    transition.at().toString(),
-                    transition.cause().map(Object::toString).orElse(null));
-        }
-    }
-
-    /**
-     * What is known where the report is made.
-     *
-     * @param locks how the lock service is
-     * @param node the name of this instance
-     * @param holder who holds the key, if somebody does and it was asked for
-     * @param last what became of the singleton last
-     */
-    record Facts(
-            Reachability.Verdict locks,
-            boolean ready,
-            String node,
-            Optional<Holder> holder,
-            Optional<Transition> last) {}
-
-    static SingletonReport of(Singleton singleton, Facts facts) {
-        State state = singleton.state();
-        Optional<Term> term = singleton.term();
-        return new SingletonReport(
-                singleton.key().toString(),
-                singleton.whichChildren().get(0).id(),
-                state == State.RUNNING,
-                state.name(),
-                singleton
-                        .standstill()
-                        .filter(present -> state == State.STANDBY)
-                        .map(present -> "It may not run here: " + present + ".")
-                        .or(() -> Optional.of("It never runs on this instance, which is not a candidate.")
-                                .filter(never -> state == State.STANDBY && !singleton.isCandidate()))
-                        .orElseGet(() -> why(
-                                state, singleton.settling(), singleton.standingAside(), term.map(Term::since), facts)),
-                term.map(Term::token).orElse(null),
-                term.map(present -> present.since().toString()).orElse(null),
-                holder(state, term, facts),
-                facts.last.map(TransitionReport::of).orElse(null));
-    }
-
-    /** Adds what {@code where} knows, if it is about the same holder. */
-    static Holder complete(Holder holder, Location where) {
-        return where.node().equals(Optional.of(holder.node()))
-                ? new Holder(
-                        holder.node(),
-                        holder.address(),
-                        where.token().isPresent() ? where.token() : holder.token(),
-                        where.since().or(holder::since))
-                : holder;
-    }
-
-    private static @Nullable HolderReport holder(State state, Optional<Term> term, Facts facts) {
-        if (term.filter(Term::isHeld).isPresent()) {
-            return new HolderReport(
-                    facts.node, null, term.get().token(), term.get().since().toString());
-        }
-        return state == State.SETTLING
-                ? new HolderReport(facts.node, null, null, null)
-                : facts.holder.map(HolderReport::of).orElse(null);
-    }
-
-    static String why(
-            State state,
-            Optional<Duration> settling,
-            Optional<Duration> standingAside,
-            Optional<Instant> since,
-            Facts facts) {
-        String because = facts.last.map(last -> ": " + last.reason().name()).orElse("");
-        return switch (state) {
-            case RUNNING -> "It runs here" + since.map(at -> " since " + at).orElse("") + ".";
-            case STARTING -> "It is being started here.";
-            case SETTLING ->
-                "The key was granted to this instance, and it starts"
-                        + settling.map(left -> " in " + seconds(left)).orElse("")
-                        + ", when nothing of an earlier holder can still run.";
-            case STOPPING -> "It is being stopped here" + because + ".";
-            case STUCK -> "It ignores its stop, and keeps the key for as long as it goes on.";
-            case CLOSED -> "It is over on this instance" + because + ".";
-            case STANDBY -> whyStandby(standingAside, because, facts);
-        };
-    }
-
-    private static String whyStandby(Optional<Duration> standingAside, String because, Facts facts) {
-        if (standingAside.isPresent()) {
-            return "This instance leaves it to others for " + seconds(standingAside.get()) + because + ".";
-        }
-        if (!facts.ready) {
-            return facts.locks.text()
-                    + facts.locks.problem().map(problem -> " " + problem).orElse("");
-        }
-        if (facts.holder.isPresent()) {
-            String holder = facts.holder.get().node();
-            return holder.equals(facts.node)
-                    ? "Another application context or Highlander on this instance holds the key, or an instance of the same name."
-                    : holder + " holds the key.";
-        }
-        return "This instance waits for the key to be granted.";
-    }
-
-    private static String seconds(Duration left) {
-        return (left.toMillis() + 999) / 1000 + " s";
-    }
+            @Nullable String cause) {}
 }

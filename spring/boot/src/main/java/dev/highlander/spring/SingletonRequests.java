@@ -4,6 +4,7 @@ import dev.highlander.Highlander;
 import dev.highlander.Location;
 import dev.highlander.Locator;
 import dev.highlander.lock.Key;
+import dev.highlander.spring.internal.http.SingletonRoutes;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;

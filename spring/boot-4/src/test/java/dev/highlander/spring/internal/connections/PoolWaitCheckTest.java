@@ -1,0 +1,184 @@
+package dev.highlander.spring.internal.connections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.WhenStuck;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.lock.Bounds;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.Lease;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.Fakes;
+import dev.highlander.spring.Log;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+/** The starter warns of a data source on which a singleton can wait for longer than it has to stop in. */
+class PoolWaitCheckTest {
+    private static final String URL = "jdbc:postgresql://localhost:1/books";
+
+    /** HikariCP is asked on another thread, so that the wait ends with the term. */
+    @Test
+    void nothing_is_said_of_boots_own_pool_as_it_is_by_default() {
+        HikariDataSource byDefault = new HikariDataSource();
+        byDefault.setJdbcUrl(URL);
+
+        assertThat(warnings(byDefault)).isEmpty();
+        assertThat(warnings(application(byDefault).withPropertyValues("highlander.abort-connections=false")))
+                .singleElement()
+                .asString()
+                .contains("wait 35 s for a connection");
+    }
+
+    /**
+     * A subclass may choose a connection by the current thread. Hikari tries out idle connections, each for its validationTimeout,
+     * until its connectionTimeout is over.
+     */
+    @Test
+    void a_pool_whose_own_waits_are_too_long() {
+        HikariDataSource byDefault = new ByTenant();
+        byDefault.setJdbcUrl(URL);
+
+        assertThat(warnings(byDefault))
+                .singleElement()
+                .asString()
+                .contains("wait 35 s for a connection", "\"books\"", "only 3 s", "at most 3000 ms together");
+    }
+
+    @Test
+    void a_pool_of_another_database_server() {
+        HikariDataSource byDefault = new ByTenant();
+        byDefault.setJdbcUrl("jdbc:mysql://localhost:1/books");
+
+        assertThat(warnings(byDefault)).singleElement().asString().contains("wait 35 s for a connection");
+    }
+
+    @Test
+    void nothing_is_said_of_a_quick_pool_without_a_socket_timeout() {
+        assertThat(warnings(quick(URL))).isEmpty();
+    }
+
+    @Test
+    void a_data_source_whose_connections_can_not_be_aborted() {
+        Fixed fixed = new Fixed();
+        fixed.setUrl(URL);
+
+        assertThat(warnings(fixed))
+                .singleElement()
+                .asString()
+                .contains("can't abort the connections", "\"books\"", "TermDataSource.of(dataSource)");
+        assertThat(warnings(new DelegatingDataSource(quick(URL)))).hasSize(1);
+        assertThat(warnings(TermDataSource.of(fixed))).isEmpty();
+        assertThat(warnings(new DelegatingDataSource(TermDataSource.of(quick(URL)))))
+                .isEmpty();
+    }
+
+    @Test
+    void nothing_is_said_of_connections_that_are_not_to_be_aborted() {
+        Fixed fixed = new Fixed();
+        fixed.setUrl(URL);
+
+        assertThat(warnings(application(fixed).withPropertyValues("highlander.abort-connections=false")))
+                .isEmpty();
+    }
+
+    @Test
+    void what_is_short_enough_follows_from_the_lease() {
+        Duration ten = Duration.ofSeconds(10);
+
+        assertThat(new PoolWaitCheck(Lease.of(Duration.ofSeconds(34)), true).ofPool("books", ten))
+                .isEmpty();
+        assertThat(new PoolWaitCheck(Lease.of(Duration.ofSeconds(33)), true).ofPool("books", ten))
+                .get()
+                .asString()
+                .contains("only 9.9 s", "at most 9900 ms together", "which is 33 s");
+    }
+
+    @Test
+    void the_warning_names_the_consequence() {
+        Guarantee never = guarantee(true, Optional.of(Lease.DEFAULT));
+        Guarantee perhaps = guarantee(false, Optional.of(Lease.DEFAULT));
+
+        assertThat(toldOf(never, null)).contains("this JVM is halted");
+        assertThat(toldOf(never, WhenStuck.REPORT)).contains("may run beside its successor");
+        assertThat(toldOf(perhaps, null)).contains("may run beside its successor");
+        assertThat(toldOf(perhaps, WhenStuck.HALT)).contains("this JVM is halted");
+    }
+
+    @Test
+    void nothing_is_said_where_a_key_can_not_be_lost() {
+        assertThat(PoolWaitCheck.of(guarantee(true, Optional.empty()), null)).isEmpty();
+    }
+
+    @Test
+    void nothing_is_said_of_a_database_in_memory_or_where_nothing_runs() {
+        HikariDataSource other = new HikariDataSource();
+        other.setJdbcUrl("jdbc:h2:mem:books");
+        HikariDataSource unused = new HikariDataSource();
+        unused.setJdbcUrl(URL);
+
+        assertThat(warnings(other)).isEmpty();
+        try (Log log = Log.of("dev.highlander.spring")) {
+            Fakes.granted()
+                    .withBean("books", DataSource.class, () -> unused)
+                    .run(context -> assertThat(context).hasNotFailed());
+            assertThat(log.all()).isEmpty();
+        }
+    }
+
+    private static String toldOf(Guarantee guarantee, @Nullable WhenStuck given) {
+        return PoolWaitCheck.of(guarantee, given)
+                .flatMap(waits -> waits.ofPool("books", Duration.ofSeconds(35)))
+                .orElseThrow();
+    }
+
+    private static Guarantee guarantee(boolean neverTwo, Optional<Lease> lease) {
+        return new Guarantee(neverTwo, neverTwo, lease, new Bounds(Map.of(), Optional.empty()));
+    }
+
+    private static HikariDataSource quick(String url) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setConnectionTimeout(2000);
+        pool.setValidationTimeout(1000);
+        pool.setJdbcUrl(url);
+        return pool;
+    }
+
+    private static List<String> warnings(DataSource source) {
+        return warnings(application(source));
+    }
+
+    private static List<String> warnings(ApplicationContextRunner application) {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            application.run(context -> assertThat(context).hasNotFailed());
+            return List.copyOf(log.all());
+        }
+    }
+
+    private static ApplicationContextRunner application(DataSource source) {
+        return Fakes.granted().withBean("books", DataSource.class, () -> source).withBean(Idle.class);
+    }
+
+    static class ByTenant extends HikariDataSource {}
+
+    static final class Fixed extends PGSimpleDataSource {
+        private static final long serialVersionUID = 1;
+    }
+
+    static class Idle {
+        @ClusterSingleton("idle")
+        void loop() throws InterruptedException {
+            new CountDownLatch(1).await();
+        }
+    }
+}

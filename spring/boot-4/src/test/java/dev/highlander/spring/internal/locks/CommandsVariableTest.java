@@ -1,0 +1,44 @@
+package dev.highlander.spring.internal.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.spring.Fakes;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.core.io.support.SpringFactoriesLoader;
+import org.springframework.core.io.support.SpringFactoriesLoader.FailureHandler;
+
+/**
+ * An application that shared its environment with the {@code highlander} command, in which {@code HIGHLANDER_POSTGRES} is a URL,
+ * once did not start, and said that there was no converter.
+ */
+class CommandsVariableTest {
+    @Test
+    void a_variable_of_the_command_is_named_and_its_value_is_not() {
+        Fakes.plain()
+                .withPropertyValues("highlander.postgres=postgres://u:xyzzy@h/d")
+                .run(context -> {
+                    assertThat(context).hasFailed();
+                    FailureAnalysis told = analysis(context.getStartupFailure());
+                    assertThat(told.getDescription())
+                            .contains("HIGHLANDER_POSTGRES")
+                            .doesNotContain("xyzzy");
+                    assertThat(told.getAction())
+                            .contains("highlander.postgres.url")
+                            .doesNotContain("xyzzy");
+                });
+    }
+
+    /** As Boot makes it, of all that can say something the first. */
+    private static FailureAnalysis analysis(Throwable failure) {
+        return SpringFactoriesLoader.forDefaultResourceLocation(CommandsVariableTest.class.getClassLoader())
+                .load(FailureAnalyzer.class, FailureHandler.handleMessage((message, cause) -> {}))
+                .stream()
+                .map(analyzer -> analyzer.analyze(failure))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,77 @@
+package dev.highlander.spring.internal.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.spring.Fakes;
+import dev.highlander.spring.HighlanderAutoConfiguration;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Test;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.BeanDefinitionHolder;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.BeanDefinitionBuilder;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.SimpleThreadScope;
+
+/**
+ * An application that Spring has one data source for, whatever others there are, was refused for having two: a second one
+ * that is no default candidate, as Boot's guide has it, and one that is refreshed, behind whose proxy is another bean.
+ */
+class SecondDataSourceTest {
+    @Test
+    void one_that_is_injected_by_its_qualifier_only_is_not_in_the_way() {
+        Fakes.plain()
+                .withUserConfiguration(WithReports.class)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void one_that_is_made_anew_behind_a_proxy_is_one() {
+        new ApplicationContextRunner()
+                .withInitializer(context -> {
+                    context.getBeanFactory().registerScope("refresh", new SimpleThreadScope());
+                    refreshed((BeanDefinitionRegistry) context.getBeanFactory());
+                })
+                .withConfiguration(AutoConfigurations.of(HighlanderAutoConfiguration.class))
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+                    assertThat(context.getBeanNamesForType(DataSource.class)).hasSize(2);
+                });
+    }
+
+    private static void refreshed(BeanDefinitionRegistry registry) {
+        AbstractBeanDefinition orders = BeanDefinitionBuilder.genericBeanDefinition(
+                        HikariDataSource.class, SecondDataSourceTest::orders)
+                .setScope("refresh")
+                .getBeanDefinition();
+        var proxy = ScopedProxyUtils.createScopedProxy(new BeanDefinitionHolder(orders, "dataSource"), registry, true);
+        registry.registerBeanDefinition("dataSource", proxy.getBeanDefinition());
+    }
+
+    private static HikariDataSource orders() {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl("jdbc:postgresql://localhost:1/orders");
+        return pool;
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithReports {
+        @Bean
+        DataSource dataSource() {
+            return orders();
+        }
+
+        @Bean(defaultCandidate = false)
+        DataSource reports() {
+            JdbcDataSource source = new JdbcDataSource();
+            source.setUrl("jdbc:h2:mem:reports");
+            return source;
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package dev.highlander.spring.internal;
+
+import dev.highlander.spring.ClusterSingleton;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Reflection on the application's beans, for loops and schedules alike. */
+public final class Beans {
+    private Beans() {}
+
+    /**
+     * The annotation of a bean as a whole, also of an inner bean or an instance of a test class. If there is a scoped proxy, the
+     * {@code @Bean} method belongs to the bean behind it.
+     */
+    public static @Nullable ClusterSingleton annotationOf(
+            ConfigurableListableBeanFactory beans, String name, Class<?> type) {
+        return Stream.of(name, ScopedProxyUtils.getTargetBeanName(name))
+                .filter(beans::containsBean)
+                .flatMap(each -> Stream.ofNullable(beans.findAnnotationOnBean(each, ClusterSingleton.class, false)))
+                .findFirst()
+                .orElseGet(() -> AnnotatedElementUtils.findMergedAnnotation(type, ClusterSingleton.class));
+    }
+
+    public static void call(Method method, Object bean, Object... arguments) throws Exception {
+        try {
+            method.invoke(bean, arguments);
+        } catch (InvocationTargetException e) {
+            ReflectionUtils.rethrowException(e.getTargetException());
+        }
+    }
+}

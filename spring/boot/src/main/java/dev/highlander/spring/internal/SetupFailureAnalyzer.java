@@ -1,0 +1,12 @@
+package dev.highlander.spring.internal;
+
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+
+/** Tells what is wrong with the configuration, and what to do, in place of a stack trace. */
+public class SetupFailureAnalyzer extends AbstractFailureAnalyzer<SetupException> {
+    @Override
+    protected FailureAnalysis analyze(Throwable rootFailure, SetupException cause) {
+        return new FailureAnalysis(cause.what(), cause.remedy(), cause);
+    }
+}

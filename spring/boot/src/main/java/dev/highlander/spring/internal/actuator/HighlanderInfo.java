@@ -1,0 +1,29 @@
+package dev.highlander.spring.internal.actuator;
+
+import dev.highlander.Highlander;
+import dev.highlander.State;
+import dev.highlander.lock.Locks;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.springframework.boot.actuate.info.Info;
+import org.springframework.boot.actuate.info.InfoContributor;
+
+/** Which singletons run on this instance, and for which it stands by. */
+public final class HighlanderInfo implements InfoContributor {
+    private final Locks locks;
+    private final Highlander highlander;
+
+    public HighlanderInfo(Locks locks, Highlander highlander) {
+        this.locks = locks;
+        this.highlander = highlander;
+    }
+
+    @Override
+    public void contribute(Info.Builder builder) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("node", locks.node().name());
+        details.put("running", SingletonReports.keys(highlander, State::hasChild));
+        details.put("standby", SingletonReports.keys(highlander, state -> !state.hasChild()));
+        builder.withDetail("highlander", details);
+    }
+}

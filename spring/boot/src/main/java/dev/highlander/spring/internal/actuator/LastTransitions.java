@@ -1,0 +1,22 @@
+package dev.highlander.spring.internal.actuator;
+
+import dev.highlander.SingletonListener;
+import dev.highlander.Transition;
+import dev.highlander.lock.Key;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Remembers of each singleton what became of it last. */
+public final class LastTransitions implements SingletonListener {
+    private final Map<Key, Transition> last = new ConcurrentHashMap<>();
+
+    @Override
+    public void changed(Transition transition) {
+        last.put(transition.key(), transition);
+    }
+
+    public Optional<Transition> of(Key key) {
+        return Optional.ofNullable(last.get(key));
+    }
+}

@@ -1,0 +1,109 @@
+package dev.highlander.spring.internal.connections;
+
+import dev.highlander.WhenStuck;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.Lease;
+import dev.highlander.spring.internal.locks.DataSourceUrl;
+import dev.highlander.spring.internal.locks.JdbcUrls;
+import dev.highlander.spring.internal.locks.LocksFactory;
+import dev.highlander.spring.internal.locks.PostgresService;
+import dev.highlander.time.DurationText;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/**
+ * Warns of data sources on which a singleton can wait for longer than it has to stop in. When its key is lost, {@link
+ * TermConnections} aborts its connections, and ends its wait for one of a known pool. That leaves subclasses of HikariCP, and
+ * data sources without a proxy.
+ *
+ * @param lease of the locks, 0.3 of which a singleton has to stop in
+ * @param halts whether the JVM of a singleton that goes on is halted; otherwise it runs beside its successor
+ */
+public record PoolWaitCheck(Lease lease, boolean halts) {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** Empty where a key can't be lost while its process lives. */
+    public static Optional<PoolWaitCheck> of(Guarantee guarantee, @Nullable WhenStuck given) {
+        boolean halts = given == null ? guarantee.neverTwo() : given == WhenStuck.HALT;
+        return guarantee.lease().map(lease -> new PoolWaitCheck(lease, halts));
+    }
+
+    /** Looks at the data sources that exist, and creates none. */
+    public void warn(ConfigurableListableBeanFactory beans) {
+        boolean aborts = beans.containsBean(TermConnections.BEAN);
+        for (String name : beans.getBeanNamesForType(DataSource.class, false, false)) {
+            if (beans.containsSingleton(name)) {
+                DataSource source = beans.getBean(name, DataSource.class);
+                if (isServer(source)) {
+                    boolean tied = aborts && Tied.is(source);
+                    PoolWait.of(source, tied)
+                            .flatMap(wait -> ofPool(name, wait))
+                            .ifPresent(problem -> LOG.log(Level.WARNING, problem));
+                    if (aborts && !tied) {
+                        LOG.log(Level.WARNING, untied(name));
+                    }
+                }
+            }
+        }
+    }
+
+    /** A database in the memory of this process does not freeze. */
+    private static boolean isServer(DataSource source) {
+        return (LocksFactory.POSTGRES && isPostgres(source))
+                || DataSourceUrl.of(source)
+                        .filter(each -> !JdbcUrls.isInMemory(each.url()))
+                        .isPresent();
+    }
+
+    private static boolean isPostgres(DataSource source) {
+        try {
+            return PostgresService.isPostgres(source);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** The warning for a pool that may keep a thread for {@code wait}, if that is too long. */
+    Optional<String> ofPool(String name, Duration wait) {
+        Duration most = Duration.ofNanos(lease.stopBudget());
+        if (wait.compareTo(most) <= 0) {
+            return Optional.empty();
+        }
+        return Optional.of("A singleton can wait " + DurationText.of(wait) + " for a connection of the data source \""
+                + name
+                + "\", but it has only " + DurationText.of(most) + " to end in when its key is lost. " + consequence()
+                + " Set the pool's connectionTimeout and validationTimeout (of spring.datasource.hikari, for Boot's own) to at"
+                + " most " + most.toMillis() + " ms together, or raise highlander.lease, which is "
+                + DurationText.of(lease.length()) + ".");
+    }
+
+    private String untied(String name) {
+        return "Highlander can't abort the connections of the data source \"" + name
+                + "\" when a key is lost, because it can't"
+                + " extend its class, or because the bean is created too early. " + consequence()
+                + " Let singletons use TermDataSource.of(dataSource).";
+    }
+
+    private String consequence() {
+        return halts
+                ? "If it still waits then, this JVM is halted."
+                : "If it still waits then, it may run beside its successor.";
+    }
+
+    /** Apart, so that the class is not loaded where it is absent. */
+    private static final class Tied {
+        static boolean is(DataSource source) {
+            try {
+                return source.isWrapperFor(TermDataSource.class);
+            } catch (SQLException | RuntimeException e) {
+                return true; // it does not tell
+            }
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package dev.highlander.spring.internal.connections;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Term;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopConfigException;
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Turns each data source of the application into a {@link TermDataSource} for the threads of singletons: when a key is lost, their
+ * connections are aborted. All other threads get their connections as they are.
+ *
+ * <p>The proxy extends the class of the data source, because applications inject that class. It comes before all other wrappers, so
+ * that they wrap the proxy.
+ */
+public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostProcessor
+        implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
+    private static final long serialVersionUID = 1; // a base class of Spring is serializable
+
+    public static final String BEAN = "highlanderTermConnections";
+
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** Spring's wrappers may connect only when a connection is used, so even aborting one could wait for the database. */
+    private static final String WRAPPER = "org.springframework.jdbc.datasource.DelegatingDataSource";
+
+    /** Names of data sources that other beans already have, because they need each other. Spring refuses a proxy after that. */
+    private final transient Set<String> handedOut = ConcurrentHashMap.newKeySet();
+
+    public TermConnections() {
+        advisor = new DefaultPointcutAdvisor(new Methods(), new Tie());
+        setProxyTargetClass(true);
+        setOrder(HIGHEST_PRECEDENCE);
+    }
+
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        if (bean instanceof DataSource) {
+            handedOut.add(name);
+        }
+        return bean;
+    }
+
+    /** A data source that can't have a proxy stays as it is; {@link PoolWaitCheck} warns of it. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (handedOut.remove(name)) {
+            return bean;
+        }
+        if (bean instanceof Advised proxy && advisor != null && proxy.indexOf(advisor) >= 0) {
+            return bean; // another bean's method returned the same object
+        }
+        try {
+            return super.postProcessAfterInitialization(bean, name);
+        } catch (AopConfigException e) {
+            LOG.log(Level.DEBUG, () -> "The data source \"" + name + "\" can't have a proxy.", e);
+            return bean;
+        }
+    }
+
+    private static final class Methods extends StaticMethodMatcherPointcut {
+        Methods() {
+            setClassFilter(type -> DataSource.class.isAssignableFrom(type) && canHaveProxy(type));
+        }
+
+        @Override
+        public boolean matches(Method method, Class<?> type) {
+            return takesConnection(method) || isOfWrapper(method);
+        }
+
+        /** A final method would run on the proxy itself, whose fields are empty. */
+        private static boolean canHaveProxy(Class<?> type) {
+            for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
+                if (each.getName().equals(WRAPPER)
+                        || Arrays.stream(each.getDeclaredMethods()).anyMatch(Methods::isFixed)) {
+                    return false;
+                }
+            }
+            return !Modifier.isFinal(type.getModifiers());
+        }
+
+        private static boolean isFixed(Method method) {
+            int modifiers = method.getModifiers();
+            return Modifier.isFinal(modifiers) && Modifier.isPublic(modifiers) && !Modifier.isStatic(modifiers);
+        }
+    }
+
+    private static boolean takesConnection(Method method) {
+        return method.getName().equals("getConnection") && method.getReturnType() == Connection.class;
+    }
+
+    private static boolean isOfWrapper(Method method) {
+        return method.getParameterCount() == 1
+                && (method.getName().equals("unwrap") || method.getName().equals("isWrapperFor"));
+    }
+
+    private static final class Tie implements MethodInterceptor {
+        /** The deprecated class is known by name only, because its module may be absent. */
+        private static final Set<String> NAMES =
+                Set.of(TermDataSource.class.getName(), "dev.highlander.postgres.TermDataSource");
+
+        @Override
+        public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+            if (!takesConnection(call.getMethod())) {
+                return call.getArguments()[0] instanceof Class<?> type && NAMES.contains(type.getName())
+                        ? itself(call, type)
+                        : call.proceed();
+            }
+            try {
+                return Term.current().isPresent() ? tied(call).getConnection() : call.proceed();
+            } finally {
+                if (PoolWait.HIKARI) {
+                    HikariField.show(call);
+                }
+            }
+        }
+
+        /** So that others can see whether a data source is tied, through any wrapper. */
+        private static Object itself(MethodInvocation call, Class<?> type) throws ReflectiveOperationException {
+            return call.getMethod().getName().equals("unwrap")
+                    ? type.getMethod("of", DataSource.class).invoke(null, ((ProxyMethodInvocation) call).getProxy())
+                    : true;
+        }
+
+        private static DataSource tied(MethodInvocation call) {
+            Object source = call.getThis();
+            return source != null && TermDataSource.isKnownPool(ClassUtils.getUserClass(source))
+                    ? TermDataSource.ofPool(rest(call))
+                    : TermDataSource.of(rest(call));
+        }
+
+        /** A data source that goes on with {@code call}. */
+        private static DataSource rest(MethodInvocation call) {
+            return (DataSource) Proxy.newProxyInstance(
+                    Tie.class.getClassLoader(),
+                    new Class<?>[] {DataSource.class},
+                    (self, method, arguments) -> call.proceed());
+        }
+    }
+
+    /**
+     * Boot's metrics read the pool from a field of the data source, past all methods. The field of a proxy is empty, so it gets the
+     * same pool. Apart, so that nothing of HikariCP is loaded where it is absent.
+     */
+    private static final class HikariField {
+        private static final @Nullable Field POOL = find();
+
+        private static @Nullable Field find() {
+            try {
+                Field pool = ReflectionUtils.findField(HikariDataSource.class, "pool");
+                if (pool != null) {
+                    pool.setAccessible(true);
+                }
+                return pool;
+            } catch (RuntimeException e) {
+                return null; // metrics of the pool are missing then
+            }
+        }
+
+        static void show(MethodInvocation call) throws IllegalAccessException {
+            Object proxy = ((ProxyMethodInvocation) call).getProxy();
+            if (POOL != null
+                    && proxy instanceof HikariDataSource
+                    && call.getThis() instanceof HikariDataSource target
+                    && POOL.get(proxy) == null) {
+                POOL.set(proxy, POOL.get(target));
+            }
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.highlander.spring.internal.http;
+
+import dev.highlander.spring.ReactiveSingletonRequests;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
+import org.springframework.web.reactive.function.client.WebClient;
+
+/** Adds {@link ReactiveSingletonRequests} to the builders that are beans, and makes none of its beans before a request needs it. */
+public final class ReactiveSingletonRequestsInstaller implements BeanPostProcessor {
+    private final ExchangeFilterFunction filter;
+
+    public ReactiveSingletonRequestsInstaller(ObjectProvider<ReactiveSingletonRequests> requests) {
+        filter = (request, next) -> SingletonRoutes.keyOf(request.url()) == null
+                ? next.exchange(request)
+                : requests.getObject().filter(request, next);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean instanceof WebClient.Builder builder ? builder.filter(filter) : bean;
+    }
+}

@@ -1,0 +1,30 @@
+package dev.highlander.spring.internal.http;
+
+import dev.highlander.spring.SingletonRequests;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+
+/** Adds {@link SingletonRequests} to the HTTP clients that are beans, and makes none of its beans before a request needs it. */
+public final class SingletonRequestsInstaller implements BeanPostProcessor {
+    private final ClientHttpRequestInterceptor interceptor;
+
+    public SingletonRequestsInstaller(ObjectProvider<SingletonRequests> requests) {
+        interceptor = (request, body, execution) -> SingletonRoutes.keyOf(request.getURI()) == null
+                ? execution.execute(request, body)
+                : requests.getObject().intercept(request, body, execution);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof RestClient.Builder builder) {
+            return builder.requestInterceptor(interceptor);
+        }
+        if (bean instanceof RestTemplate template) {
+            template.getInterceptors().add(interceptor);
+        }
+        return bean;
+    }
+}

@@ -1,0 +1,103 @@
+package dev.highlander.spring.internal.http;
+
+import dev.highlander.Highlander;
+import dev.highlander.Location;
+import dev.highlander.Locator;
+import dev.highlander.lock.Key;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpConnectTimeoutException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpStatusCode;
+
+/** Knows where requests to singletons go, and after which failures they are sent again. The same for all HTTP clients. */
+public final class SingletonRoutes implements AutoCloseable {
+    /** The pause between two attempts at the same address. A child has as long to publish its own after its start. */
+    public static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private static final String SUFFIX = ".singleton";
+    private static final int MISDIRECTED = 421;
+    private static final Set<HttpMethod> IDEMPOTENT = Set.of(
+            HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE, HttpMethod.PUT, HttpMethod.DELETE);
+
+    private final Highlander highlander;
+    private final Map<Key, Locator> locators = new ConcurrentHashMap<>();
+
+    public SingletonRoutes(Highlander highlander) {
+        this.highlander = highlander;
+    }
+
+    /** The key that a request is for; null if it is for another host. */
+    public static @Nullable Key keyOf(URI uri) {
+        String authority = uri.getAuthority(); // URI finds no host in a name with an underscore
+        if (authority == null) {
+            return null;
+        }
+        String host = authority.replaceFirst(":[0-9]*$", "");
+        return host.length() > SUFFIX.length() && host.endsWith(SUFFIX)
+                ? Key.parse(host.substring(0, host.length() - SUFFIX.length()))
+                : null;
+    }
+
+    /** The path and the query of the request, at the published address. */
+    public static URI target(Location where, URI request) {
+        String address = where.address().orElseThrow().toString().replaceFirst("/$", "");
+        String path = request.getRawPath() == null ? "" : request.getRawPath();
+        return URI.create(address + path + (request.getRawQuery() == null ? "" : "?" + request.getRawQuery()));
+    }
+
+    /** Whether a request can be sent there. */
+    public static boolean isCallable(Location where) {
+        return where.isRunning() && where.address().isPresent();
+    }
+
+    /** The failure of a request that has no place to go. */
+    public static ConnectException unreachable(Location where) {
+        return new ConnectException(
+                where.isRunning()
+                        ? "The instance " + where.node().orElse("") + " runs " + where.key()
+                                + ", but has published no address. Set highlander.address there."
+                        : "No instance is known to run " + where.key() + ": " + where + ".");
+    }
+
+    /** Whether the receiver says that the request was meant for another one, so that it has not carried it out. */
+    public static boolean isMisdirected(HttpStatusCode status) {
+        return status.value() == MISDIRECTED;
+    }
+
+    /** Whether a request that got no answer may be sent again. */
+    public static boolean mayRepeat(HttpMethod method, @Nullable Throwable failure) {
+        return wasNeverSent(failure) || (IDEMPOTENT.contains(method) && isOfTheConnection(failure));
+    }
+
+    private static boolean wasNeverSent(@Nullable Throwable failure) {
+        return failure instanceof ConnectException
+                || failure instanceof HttpConnectTimeoutException
+                || failure instanceof NoRouteToHostException
+                || failure instanceof UnknownHostException;
+    }
+
+    /** Netty's timeouts are no IOExceptions. Their classes may be absent here. */
+    private static boolean isOfTheConnection(@Nullable Throwable failure) {
+        return failure instanceof IOException
+                || (failure != null && failure.getClass().getName().startsWith("io.netty."));
+    }
+
+    public Locator locator(Key key) {
+        return locators.computeIfAbsent(key, highlander::locate);
+    }
+
+    /** Ends the search for all singletons that were called. */
+    @Override
+    public void close() {
+        locators.values().forEach(Locator::close);
+    }
+}

@@ -1,0 +1,38 @@
+package dev.highlander.spring.internal.locks;
+
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+
+/**
+ * Tells what is wrong with a group of settings that has a value itself: variables of the {@code highlander} command look like
+ * that here. Comes before Boot's own analysis, which knows no more than that a text is no group.
+ */
+@Order(Ordered.HIGHEST_PRECEDENCE)
+class CommandsVariableAnalyzer extends AbstractFailureAnalyzer<BindException> {
+    private static final Map<String, String> INSTEAD = Map.of(
+            "highlander.postgres", "highlander.postgres.url",
+            "highlander.cluster", "highlander.locks=cluster and highlander.cluster.name",
+            "highlander.local", "highlander.locks=local");
+
+    @Override
+    protected @Nullable FailureAnalysis analyze(Throwable rootFailure, BindException cause) {
+        String name = cause.getName().toString();
+        String instead = INSTEAD.get(name);
+        if (instead == null) {
+            return null;
+        }
+        String variable = name.toUpperCase(Locale.ROOT).replace('.', '_');
+        return new FailureAnalysis(
+                name + " has a value itself, and is a group of settings. The variable " + variable
+                        + ", which gives it one, is that of the highlander command.",
+                "Leave " + variable + " out of this application's environment, and set " + instead
+                        + " if that is meant.",
+                cause);
+    }
+}

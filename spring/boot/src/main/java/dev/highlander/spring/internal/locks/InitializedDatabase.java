@@ -1,0 +1,29 @@
+package dev.highlander.spring.internal.locks;
+
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.beans.factory.BeanFactory;
+
+/**
+ * Stands for a database whose own tables exist. Boot makes this bean after Flyway, Liquibase and all scripts. Highlander's tables come
+ * later, because Flyway refuses a new database that has tables already.
+ */
+public final class InitializedDatabase {
+    public static final String BEAN = "highlanderInitializedDatabase";
+
+    /** Has Boot initialize the database now, unless the initialization itself needs the locks. */
+    public static void await(BeanFactory beans) {
+        try {
+            Object unused = beans.getBean(BEAN);
+        } catch (BeanCreationException e) {
+            if (!e.contains(BeanCurrentlyInCreationException.class)) {
+                throw e;
+            }
+            System.getLogger("dev.highlander.spring")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "The initialization of the database depends on Highlander, so Highlander may create its tables"
+                                    + " first. If Flyway refuses a new database, give them a schema of their own.");
+        }
+    }
+}

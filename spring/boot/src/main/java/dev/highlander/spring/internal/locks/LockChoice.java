@@ -1,0 +1,75 @@
+package dev.highlander.spring.internal.locks;
+
+import dev.highlander.spring.ApplicationDatabase;
+import dev.highlander.spring.HighlanderProperties;
+import dev.highlander.spring.HighlanderProperties.LockService;
+import java.util.List;
+import java.util.Optional;
+
+/** Which locks are to be opened: a decision on what is configured and what there is, without opening anything. */
+sealed interface LockChoice {
+    /** Lock files. */
+    record Local() implements LockChoice {}
+
+    /** The instances themselves. */
+    record Cluster() implements LockChoice {}
+
+    /** A Postgres that is known by its URL. {@code origin} tells people where that is set. */
+    record Postgres(String origin, ApplicationDatabase database) implements LockChoice {}
+
+    /** The database behind that data source bean. */
+    record FromDataSource(String name) implements LockChoice {}
+
+    /**
+     * What there is.
+     *
+     * @param dataSources the names of all data source beans
+     * @param primary the one that is used where none is named, if there is one
+     * @param databases what Boot knows how to reach
+     */
+    record Facts(List<String> dataSources, Optional<String> primary, List<ApplicationDatabase> databases) {}
+
+    static LockChoice of(HighlanderProperties properties, Facts facts) {
+        if (properties.locks() == LockService.LOCAL) {
+            return new Local();
+        }
+        if (properties.locks() == LockService.CLUSTER) {
+            return new Cluster();
+        }
+        boolean tables = properties.locks() == LockService.JDBC;
+        String url = properties.postgres().url();
+        if (!tables && url != null && !url.isBlank()) {
+            return new Postgres("highlander.postgres.url", new ApplicationDatabase(url, null, null));
+        }
+        String named = properties.postgres().dataSource();
+        if (named != null && !named.isBlank()) {
+            if (!facts.dataSources.contains(named)) {
+                throw LockProblems.noSuchDataSource(named, facts.dataSources);
+            }
+            return new FromDataSource(named);
+        }
+        if (!facts.dataSources.isEmpty()) {
+            return new FromDataSource(
+                    facts.primary.orElseThrow(() -> LockProblems.severalDatabases(facts.dataSources)));
+        }
+        if (tables) {
+            throw LockProblems.noDataSource();
+        }
+        return new Postgres("the application", theOnly(facts.databases));
+    }
+
+    private static ApplicationDatabase theOnly(List<ApplicationDatabase> databases) {
+        if (databases.isEmpty()) {
+            throw LockProblems.noDatabase();
+        }
+        if (databases.size() > 1) {
+            throw LockProblems.severalDatabases(
+                    databases.stream().map(ApplicationDatabase::toString).toList());
+        }
+        ApplicationDatabase only = databases.get(0);
+        if (!JdbcUrls.isPostgres(only.url())) {
+            throw LockProblems.notPostgres(only);
+        }
+        return only;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.highlander.spring.internal.locks;
+
+import dev.highlander.spring.ApplicationDatabase;
+import dev.highlander.spring.internal.SetupException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What can be wrong with an application's configuration, each with its remedy. No text holds a password. */
+public final class LockProblems {
+    private static final String OR_LOCAL =
+            "Or set highlander.locks=cluster to do without a server, highlander.locks=local if all instances run on this"
+                    + " machine, as in development, or highlander.enabled=false if nothing is to run.";
+
+    private LockProblems() {}
+
+    static SetupException noDatabase() {
+        return noLocks(
+                "Highlander has no lock service: the application has no database.",
+                "Set spring.datasource.url to your database, or highlander.postgres.url to a Postgres that only Highlander uses. "
+                        + OR_LOCAL,
+                null);
+    }
+
+    static SetupException notPostgres(ApplicationDatabase database) {
+        return noLocks(
+                "Highlander has no lock service: the application's database (" + database + ") is not a Postgres.",
+                "Set highlander.postgres.url to a Postgres that all instances reach. " + OR_LOCAL,
+                null);
+    }
+
+    static SetupException notPostgres(String dataSource, IllegalArgumentException why) {
+        return noLocks(
+                "Highlander has no lock service: the data source \"" + dataSource + "\" does not lead to a Postgres. "
+                        + why.getMessage(),
+                "Set highlander.locks=jdbc to keep the locks in tables there, or highlander.postgres.url to a Postgres that"
+                        + " all instances reach. " + OR_LOCAL,
+                why);
+    }
+
+    static SetupException inMemory(String dataSource, Throwable cause) {
+        return noLocks(
+                "The data source \"" + dataSource
+                        + "\" is in the memory of this process, so its locks do not exclude other instances.",
+                "Set highlander.locks=jdbc if this is the only instance. Otherwise set spring.datasource.url to a database"
+                        + " server, or highlander.postgres.url to a Postgres that all instances reach. "
+                        + OR_LOCAL,
+                cause);
+    }
+
+    static SetupException noDataSource() {
+        return problem(
+                "highlander.locks=jdbc needs a data source, and the application has none.",
+                "Set spring.datasource.url, or define a bean of the type DataSource.");
+    }
+
+    static SetupException missingTables() {
+        return problem(
+                "highlander.locks=jdbc needs the dependency dev.highlander:highlander-jdbc, which is missing.",
+                "Add that dependency, which highlander-spring-boot-starter has unless it is excluded.");
+    }
+
+    static SetupException severalDatabases(List<String> names) {
+        return noLocks(
+                "Highlander does not know in which database to keep its locks: there are " + names.size() + " ("
+                        + String.join(", ", names) + ").",
+                "Set highlander.postgres.data-source to the name of one of the data source beans, make one of them"
+                        + " @Primary, or set highlander.postgres.url. All instances need the same one.",
+                null);
+    }
+
+    static SetupException schemaWithoutLedger() {
+        return problem(
+                "highlander.postgres.ledger-schema is set, but the ledger is off.",
+                "Set highlander.postgres.ledger=true on all instances, or remove the schema.");
+    }
+
+    static SetupException noSuchDataSource(String name, List<String> names) {
+        return problem(
+                "highlander.postgres.data-source names \"" + name
+                        + "\", and there is no data source bean of that name.",
+                names.isEmpty()
+                        ? "The application has none: set highlander.postgres.url instead."
+                        : "Use one of: " + String.join(", ", names) + ".");
+    }
+
+    static SetupException hiddenSettings(String name, String type) {
+        return noLocks(
+                "The data source \"" + name + "\", a " + type
+                        + ", does not tell how it connects, and Highlander needs a connection of its own, outside of any pool.",
+                "If it leads to a Postgres, set highlander.postgres.url, username and password to those of the data source."
+                        + " For any other database, set highlander.locks=jdbc.",
+                null);
+    }
+
+    static SetupException badPostgres(String origin, IllegalArgumentException why) {
+        return problem(
+                "Highlander can't keep its locks in the Postgres of " + origin + ": " + why.getMessage(),
+                "Correct that setting, or set highlander.postgres.url to another Postgres.",
+                why);
+    }
+
+    static SetupException missingPostgres() {
+        return problem(
+                "Locks on Postgres need the dependency dev.highlander:highlander-postgres, which is missing.",
+                "Add that dependency, which highlander-spring-boot-starter has unless it is excluded.");
+    }
+
+    static SetupException missingCluster() {
+        return problem(
+                "Locks of a cluster need the dependency dev.highlander:highlander-cluster, which is missing.",
+                "Add that dependency in the version of highlander-spring-boot-starter, which does not bring it.");
+    }
+
+    static SetupException badCluster(IllegalArgumentException why) {
+        return problem(
+                "The cluster can't be joined as it is configured: " + why.getMessage(),
+                "Correct highlander.cluster.bind, .peers, .secret, .insecure, .quorum, .detection or highlander.lease.",
+                why);
+    }
+
+    static SetupException badSetting(String property, IllegalArgumentException why) {
+        return problem(property + " can't be used: " + why.getMessage(), "Change " + property + ".", why);
+    }
+
+    public static SetupException badLease(IllegalArgumentException why) {
+        return problem(
+                "Nothing can run under these locks: " + why.getMessage(),
+                "Raise highlander.lease, or in a cluster without one choose a slower highlander.cluster.detection, on all"
+                        + " instances; or set highlander.when-stuck=report if every singleton surely ends when it is"
+                        + " interrupted.",
+                why);
+    }
+
+    private static SetupException noLocks(String what, String remedy, @Nullable Throwable cause) {
+        return new NoLockServiceException(what, remedy, cause);
+    }
+
+    private static SetupException problem(String what, String remedy) {
+        return problem(what, remedy, null);
+    }
+
+    private static SetupException problem(String what, String remedy, @Nullable Throwable cause) {
+        return new SetupException(what, remedy, cause);
+    }
+}

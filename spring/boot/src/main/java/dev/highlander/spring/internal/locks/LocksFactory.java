@@ -1,0 +1,290 @@
+package dev.highlander.spring.internal.locks;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LocalLocks;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.spring.ApplicationDatabase;
+import dev.highlander.spring.HighlanderProperties;
+import dev.highlander.spring.HighlanderProperties.LockService;
+import dev.highlander.spring.internal.SetupException;
+import dev.highlander.spring.internal.scheduled.Ticks;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/** Opens the locks that the application is configured for. */
+public final class LocksFactory {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+    public static final boolean POSTGRES = isPresent("dev.highlander.postgres.PostgresLocks");
+    private static final boolean TABLES = isPresent("dev.highlander.jdbc.JdbcLocks");
+    private static final boolean CLUSTER = isPresent("dev.highlander.cluster.ClusterLocks");
+
+    /** Only there while devtools can restart the application. */
+    private static final String DEVTOOLS =
+            "org.springframework.boot.devtools.autoconfigure.LocalDevToolsAutoConfiguration";
+
+    private final HighlanderProperties properties;
+    private final ConfigurableListableBeanFactory beans;
+    private final Environment environment;
+    private final List<ApplicationDatabase> databases;
+
+    public LocksFactory(
+            HighlanderProperties properties,
+            ConfigurableListableBeanFactory beans,
+            Environment environment,
+            List<ApplicationDatabase> databases) {
+        this.properties = properties;
+        this.beans = beans;
+        this.environment = environment;
+        this.databases = databases;
+    }
+
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, LocksFactory.class.getClassLoader());
+    }
+
+    /** In a test, an application that was not told where to lock starts without a lock service as well. */
+    public Locks open() {
+        if (!isTest() || isToldWhere()) {
+            return configured();
+        }
+        try {
+            return configured();
+        } catch (NoLockServiceException e) {
+            LOG.log(
+                    Level.INFO,
+                    "{0} This is a test, so it gets locks of its own, and all singletons run in it. Add"
+                            + " @AutoConfigureFakeLocks to choose which of them run, or set highlander.enabled=false.",
+                    e.what());
+            return TemporaryLocks.open(namespace(), node(), beans);
+        }
+    }
+
+    private boolean isTest() {
+        return beans.containsSingleton(TestContextMark.BEAN);
+    }
+
+    private boolean isToldWhere() {
+        return properties.locks() != null || properties.postgres().url() != null;
+    }
+
+    private Locks configured() {
+        LockChoice choice = LockChoice.of(properties, facts());
+        if (choice instanceof LockChoice.Postgres found) {
+            return postgres(found.origin(), found.database());
+        }
+        if (choice instanceof LockChoice.FromDataSource source) {
+            return ofDataSource(source.name());
+        }
+        return choice instanceof LockChoice.Cluster ? cluster() : local();
+    }
+
+    /** Where ticks are recorded while {@code locks} are used, which need not be those of this factory. */
+    public Ticks ticks(Locks locks) {
+        if (!POSTGRES || !properties.postgres().ledger()) {
+            return Ticks.NONE;
+        }
+        return postgres().ticks(locks, () -> connections().call());
+    }
+
+    private Callable<Connection> connections() {
+        LockChoice choice = LockChoice.of(properties, facts());
+        if (choice instanceof LockChoice.FromDataSource source) {
+            return beans.getBean(source.name(), DataSource.class)::getConnection;
+        }
+        return postgres().connections(((LockChoice.Postgres) choice).database());
+    }
+
+    private LockChoice.Facts facts() {
+        List<String> names = Stream.of(beans.getBeanNamesForType(DataSource.class, true, false))
+                .filter(name -> !ScopedProxyUtils.isScopedTarget(name))
+                .toList();
+        return new LockChoice.Facts(names, usual(names), databases);
+    }
+
+    /** The one that Spring gives to who asks for a data source without saying which, as most of the application does. */
+    private Optional<String> usual(List<String> names) {
+        if (names.size() < 2) {
+            return names.stream().findFirst();
+        }
+        try {
+            return Optional.of(beans.resolveNamedBean(DataSource.class).getBeanName());
+        } catch (NoUniqueBeanDefinitionException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Locks postgres(String origin, ApplicationDatabase database) {
+        PostgresService postgres = postgres();
+        try {
+            return postgres.open(database);
+        } catch (IllegalArgumentException e) {
+            throw LockProblems.badPostgres(origin, e);
+        }
+    }
+
+    private Locks ofDataSource(String dataSource) {
+        DataSource source = beans.getBean(dataSource, DataSource.class);
+        if (properties.locks() == LockService.JDBC) {
+            return tables(source);
+        }
+        if (!POSTGRES) {
+            return otherThanPostgres(dataSource, source, LockProblems.missingPostgres());
+        }
+        try {
+            return postgres(dataSource, source);
+        } catch (NoLockServiceException e) {
+            return otherThanPostgres(dataSource, source, e);
+        }
+    }
+
+    /** In tables, unless the application was told otherwise: {@code refusal} is thrown then. */
+    private Locks otherThanPostgres(String dataSource, DataSource source, SetupException refusal) {
+        ApplicationDatabase database = DataSourceUrl.of(source)
+                .orElseGet(() -> databases.size() == 1 ? databases.get(0) : new ApplicationDatabase("", null, null));
+        if (JdbcUrls.isPostgres(database.url())
+                || isTest()
+                || properties.locks() != null
+                || properties.postgres().ledger()) {
+            throw refusal;
+        }
+        if (JdbcUrls.isInMemory(database.url()) && beans.containsBeanDefinition(DEVTOOLS)) {
+            LOG.log(
+                    Level.INFO,
+                    "The data source \"{0}\" is in the memory of this process. Devtools are active, so all singletons run here.",
+                    dataSource);
+            return TemporaryLocks.open(namespace(), node(), beans);
+        }
+        if (TABLES && JdbcUrls.isInMemory(database.url())) {
+            throw LockProblems.inMemory(dataSource, refusal);
+        }
+        if (TABLES && TablesService.worksOn(database)) {
+            if (JdbcUrls.isFile(database.url())) {
+                LOG.log(
+                        Level.WARNING,
+                        "The data source \"{0}\" is a file of this machine, so each machine runs its own copy of every singleton."
+                                + " Set highlander.locks=jdbc if that is right, or highlander.postgres.url to a Postgres that all"
+                                + " instances reach.",
+                        dataSource);
+            }
+            return tables(source);
+        }
+        throw refusal;
+    }
+
+    private Locks tables(DataSource source) {
+        if (!TABLES) {
+            throw LockProblems.missingTables();
+        }
+        Object unused = beans.getBean(InitializedDatabase.BEAN);
+        Optional<String> schema = Optional.ofNullable(environment.getProperty("highlander.jdbc.schema"))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty());
+        return TablesService.open(source, schema, lease().orElse(Lease.DEFAULT), namespace(), node());
+    }
+
+    /** By the data source itself, whose log-in may change while the application runs. */
+    private Locks postgres(String dataSource, DataSource source) {
+        PostgresService postgres = postgres();
+        try {
+            if (PostgresService.isPostgres(source)) {
+                return openOn(dataSource, source, postgres);
+            }
+        } catch (IllegalArgumentException e) {
+            throw LockProblems.notPostgres(dataSource, e);
+        }
+        // A wrapper around what Boot made of its own settings, say, for traces.
+        if (databases.size() == 1 && JdbcUrls.isPostgres(databases.get(0).url())) {
+            return postgres("the application", databases.get(0));
+        }
+        throw LockProblems.hiddenSettings(
+                dataSource, ClassUtils.getUserClass(source).getName());
+    }
+
+    private static Locks openOn(String name, DataSource source, PostgresService postgres) {
+        try {
+            return postgres.open(source);
+        } catch (IllegalArgumentException e) {
+            throw LockProblems.badPostgres("the data source \"" + name + "\"", e);
+        }
+    }
+
+    private PostgresService postgres() {
+        if (!POSTGRES) {
+            throw LockProblems.missingPostgres();
+        }
+        String schema = properties.postgres().ledgerSchema();
+        if (schema != null && !schema.isBlank() && !properties.postgres().ledger()) {
+            throw LockProblems.schemaWithoutLedger();
+        }
+        return new PostgresService(
+                properties.postgres(),
+                environment.getProperty("spring.application.name"),
+                lease().orElse(Lease.DEFAULT),
+                namespace(),
+                node());
+    }
+
+    private Locks cluster() {
+        if (!CLUSTER) {
+            throw LockProblems.missingCluster();
+        }
+        String given = properties.cluster().name();
+        String name = given == null || given.isBlank()
+                ? environment.getProperty("spring.application.name", "highlander")
+                : given;
+        Optional<Lease> lease = lease();
+        Namespace namespace = namespace();
+        Node node = node();
+        try {
+            return ClusterService.open(name, properties.cluster(), lease, namespace, node, beans);
+        } catch (IllegalArgumentException e) {
+            throw LockProblems.badCluster(e);
+        }
+    }
+
+    private Locks local() {
+        LocalLocks.Builder builder = LocalLocks.builder().namespace(namespace()).node(node());
+        String directory = properties.local().directory();
+        return checked(
+                "highlander.local.directory",
+                () -> (directory == null || directory.isBlank() ? builder : builder.directory(Path.of(directory)))
+                        .open());
+    }
+
+    private Optional<Lease> lease() {
+        return checked(
+                "highlander.lease",
+                () -> Optional.ofNullable(properties.lease()).map(Lease::of));
+    }
+
+    private Namespace namespace() {
+        return checked("highlander.namespace", () -> new Namespace(properties.namespace()));
+    }
+
+    private Node node() {
+        String name = properties.node();
+        return name == null || name.isBlank() ? Node.here() : checked("highlander.node", () -> Node.named(name));
+    }
+
+    public static <T> T checked(String property, Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw LockProblems.badSetting(property, e);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package dev.highlander.spring.internal.locks;
+
+import dev.highlander.spring.internal.SetupException;
+import org.jspecify.annotations.Nullable;
+
+/** The application has no database that it could lock in. */
+final class NoLockServiceException extends SetupException {
+    private static final long serialVersionUID = 1;
+
+    NoLockServiceException(String what, String remedy, @Nullable Throwable cause) {
+        super(what, remedy, cause);
+    }
+}

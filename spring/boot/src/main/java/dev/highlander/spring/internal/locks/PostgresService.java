@@ -1,0 +1,119 @@
+package dev.highlander.spring.internal.locks;
+
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.postgres.DatabaseUrl;
+import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.spring.ApplicationDatabase;
+import dev.highlander.spring.HighlanderProperties;
+import dev.highlander.spring.internal.scheduled.TickTable;
+import dev.highlander.spring.internal.scheduled.Ticks;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Locks on Postgres; apart, so that nothing of them is loaded where they are absent. */
+public final class PostgresService {
+    private final HighlanderProperties.Postgres settings;
+    private final @Nullable String application;
+    private final Lease lease;
+    private final Namespace namespace;
+    private final Node node;
+
+    PostgresService(
+            HighlanderProperties.Postgres settings,
+            @Nullable String application,
+            Lease lease,
+            Namespace namespace,
+            Node node) {
+        this.settings = settings;
+        this.application = application;
+        this.lease = lease;
+        this.namespace = namespace;
+        this.node = node;
+    }
+
+    /**
+     * Whether {@code source} leads to a Postgres; false if it hides that.
+     *
+     * @throws IllegalArgumentException if it leads elsewhere
+     */
+    public static boolean isPostgres(DataSource source) {
+        return DatabaseUrl.of(source).isPresent();
+    }
+
+    Locks open(DataSource source) {
+        return open(PostgresLocks.builder().dataSource(source), new Properties());
+    }
+
+    Locks open(ApplicationDatabase database) {
+        DatabaseUrl url = DatabaseUrl.parse(database.url());
+        return open(PostgresLocks.builder().url(url), logIn(database, url));
+    }
+
+    private static Properties logIn(ApplicationDatabase database, DatabaseUrl url) {
+        Properties logIn = new Properties();
+        set(logIn, "user", database.user());
+        set(logIn, "password", database.password());
+        logIn.keySet().removeAll(url.properties().keySet()); // for the driver, the URL outranks what is beside it
+        return logIn;
+    }
+
+    /** Ticks beside the ledger, if {@code locks} keep one. */
+    Ticks ticks(Locks locks, Callable<Connection> connections) {
+        return settings.ledger() && locks instanceof PostgresLocks postgres
+                ? new TickTable(connections, postgres.namespace(), settings.ledgerSchema(), lease)
+                : Ticks.NONE;
+    }
+
+    /**
+     * New connections to {@code database}, for what is not done by the session of the locks. Those of a singleton end with its term,
+     * and its thread stops waiting for one then.
+     */
+    Callable<Connection> connections(ApplicationDatabase database) {
+        DatabaseUrl url = DatabaseUrl.parse(database.url());
+        Properties all = url.properties();
+        all.putAll(preferred(logIn(database, url)));
+        DataSource driver = (DataSource) Proxy.newProxyInstance(
+                PostgresService.class.getClassLoader(),
+                new Class<?>[] {DataSource.class},
+                (self, method, arguments) -> DriverManager.getConnection(url.jdbcUrl(), all));
+        return TermDataSource.ofPool(driver)::getConnection;
+    }
+
+    /** What is set for Highlander alone goes before what it has from the application. */
+    private Properties preferred(Properties driver) {
+        driver.putAll(settings.properties());
+        set(driver, "user", settings.username());
+        set(driver, "password", settings.password());
+        return driver;
+    }
+
+    private Locks open(PostgresLocks.Builder where, Properties driver) {
+        PostgresLocks.Builder builder = where.properties(preferred(driver))
+                .lease(lease)
+                .namespace(namespace)
+                .node(node);
+        if (application != null && !application.isBlank()) {
+            builder = builder.application(application);
+        }
+        String schema = settings.ledgerSchema();
+        if (settings.ledger()) {
+            builder = schema == null || schema.isBlank() ? builder.ledger() : builder.ledger(schema);
+        }
+        return builder.connect();
+    }
+
+    private static void set(Properties driver, String name, @Nullable String value) {
+        if (value != null) {
+            driver.setProperty(name, value);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package dev.highlander.spring.internal.locks;
+
+import dev.highlander.lock.LocalLocks;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.util.FileSystemUtils;
+
+/** Lock files in a directory of one application context, which is deleted with it. */
+final class TemporaryLocks {
+    private TemporaryLocks() {}
+
+    static Locks open(Namespace namespace, Node node, ConfigurableListableBeanFactory beans) {
+        Path directory;
+        try {
+            directory = Files.createTempDirectory("highlander-");
+        } catch (IOException e) {
+            throw new UncheckedIOException("The application can't have a directory for its locks.", e);
+        }
+        if (beans instanceof DefaultSingletonBeanRegistry registry) {
+            // Before the locks themselves are registered, so this comes after they are closed.
+            registry.registerDisposableBean(directory.toString(), () -> FileSystemUtils.deleteRecursively(directory));
+        }
+        return LocalLocks.builder()
+                .directory(directory)
+                .namespace(namespace)
+                .node(node)
+                .open();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.highlander.spring.internal.scheduled;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.TriggerContext;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.support.CronTrigger;
+import org.springframework.scheduling.support.SimpleTriggerContext;
+
+/** A cron schedule that tells each run which tick it is for, and that can go on where an earlier term has ended. */
+final class CronTicks extends CronTrigger {
+    private final CronTrigger cron;
+    private final @Nullable Instant resumeAt;
+    private final Queue<Instant> due = new ConcurrentLinkedQueue<>();
+
+    /** {@code resumeAt} is the latest tick that has begun: if others were due since, the latest of them fires at once. */
+    CronTicks(CronTask task, @Nullable Instant resumeAt) {
+        super(task.getExpression());
+        this.cron = (CronTrigger) task.getTrigger(); // which knows the time zone
+        this.resumeAt = resumeAt;
+    }
+
+    @Override
+    public @Nullable Instant nextExecution(TriggerContext context) {
+        Instant fired = context.lastScheduledExecution();
+        Instant next = fired == null ? first(context) : cron.nextExecution(context);
+        if (fired != null) {
+            due.removeIf(tick -> tick.isBefore(fired)); // the scheduler had no thread for it
+        }
+        if (next != null) {
+            due.add(next);
+        }
+        return next;
+    }
+
+    private @Nullable Instant first(TriggerContext context) {
+        Instant now = context.getClock().instant();
+        if (resumeAt == null || resumeAt.isAfter(now)) { // by another instance's clock
+            return cron.nextExecution(context);
+        }
+        Instant latest = after(resumeAt);
+        if (latest == null || latest.isAfter(now)) {
+            return latest;
+        }
+        // Halves the time in which a later tick can be, since there may be millions of them. Ticks are whole seconds.
+        Instant until = now;
+        while (!latest.plusSeconds(1).isAfter(until)) {
+            Instant middle = latest.plus(Duration.between(latest, until).dividedBy(2));
+            Instant later = after(middle);
+            if (later == null || later.isAfter(now)) {
+                until = middle;
+            } else {
+                latest = later;
+            }
+        }
+        return latest;
+    }
+
+    private @Nullable Instant after(Instant tick) {
+        return cron.nextExecution(new SimpleTriggerContext(tick, tick, tick));
+    }
+
+    /** The tick that a run which begins now is for. */
+    @Nullable
+    Instant take() {
+        return due.poll();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.highlander.spring.internal.scheduled;
+
+import org.springframework.beans.MutablePropertyValues;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+
+/** Puts a {@link ScheduledProcessor} in the place of the processor that {@code @EnableScheduling} has defined. */
+public final class ScheduledProcessorInstaller implements BeanFactoryPostProcessor {
+    public static final String BEAN = "highlanderScheduledProcessorInstaller";
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        if (!(beans instanceof BeanDefinitionRegistry registry)) {
+            return;
+        }
+        for (String name : beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false)) {
+            // A subclass, such as one that was put here ahead of time, stays.
+            if (registry.containsBeanDefinition(name)
+                    && beans.getType(name, false) == ScheduledAnnotationBeanPostProcessor.class) {
+                BeanDefinition springs = registry.getBeanDefinition(name);
+                RootBeanDefinition ours = new RootBeanDefinition(ScheduledProcessor.class);
+                ours.setPropertyValues(new MutablePropertyValues(springs.getPropertyValues()));
+                ours.setRole(springs.getRole());
+                registry.removeBeanDefinition(name);
+                registry.registerBeanDefinition(name, ours);
+            }
+        }
+    }
+}

@@ -1,0 +1,262 @@
+package dev.highlander.spring.internal.singleton;
+
+import dev.highlander.Highlander;
+import dev.highlander.Term;
+import dev.highlander.TermTask;
+import dev.highlander.lock.Key;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.scheduled.Schedule;
+import dev.highlander.spring.internal.scheduled.ScheduledProcessor;
+import dev.highlander.spring.internal.scheduled.Ticks;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Restart;
+import dev.highlander.supervisor.Shutdown;
+import dev.highlander.supervisor.Task;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.util.ReflectionUtils;
+
+/** Makes children of beans. */
+final class ChildFactory {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** How often to look whether a lifecycle bean still runs. */
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Highlander highlander;
+    private final Duration patienceOfSpring;
+
+    ChildFactory(ConfigurableListableBeanFactory beans, Highlander highlander, Duration patienceOfSpring) {
+        this.beans = beans;
+        this.highlander = highlander;
+        this.patienceOfSpring = patienceOfSpring;
+    }
+
+    SingletonBean ofBean(String name, String origin, @Nullable ClusterSingleton annotation) {
+        Object bean = beans.getBean(name);
+        try {
+            if (annotation == null) {
+                ChildSpec spec = (ChildSpec) bean;
+                return new SingletonBean(Key.of(spec.id()), spec, origin, name, List.of(), List.of());
+            }
+            Key key = Key.parse(text(annotation.value()));
+            if (bean instanceof ChildSpec spec) {
+                if (saysMoreThanTheKey(annotation)) {
+                    throw SingletonProblems.overruled(origin);
+                }
+                return singleton(annotation, key, spec, origin, name);
+            }
+            Method run = bean instanceof TermTask
+                    ? ReflectionUtils.findMethod(AopUtils.getTargetClass(bean), "run", Term.class)
+                    : ReflectionUtils.findMethod(AopUtils.getTargetClass(bean), "run");
+            if (run != null) {
+                warnOfTransactions(origin, bean, run);
+            }
+            ChildSpec child = with(annotation, childOf(name, bean, key.toString(), origin))
+                    .restart(annotation.restart());
+            return singleton(annotation, key, child, origin, name);
+        } catch (IllegalArgumentException e) {
+            throw SingletonProblems.badSingleton(origin, e);
+        }
+    }
+
+    /** Where classes are woven by AspectJ, there is no proxy that a call could pass by. */
+    private void warnOfTransactions(String origin, Object bean, Method entry) {
+        if (!beans.containsBean("org.springframework.transaction.config.internalTransactionAspect")) {
+            TransactionCheck.warn(origin, AopUtils.getTargetClass(bean), entry);
+        }
+    }
+
+    private static boolean saysMoreThanTheKey(ClusterSingleton annotation) {
+        return annotation.restart() != Restart.ALWAYS
+                || !annotation.grace().isBlank()
+                || !annotation.expectProgress().isBlank();
+    }
+
+    private ChildSpec childOf(String name, Object bean, String id, String origin) {
+        // Also where something else of the bean runs, which its start() most likely begins.
+        if (bean instanceof SmartLifecycle lifecycle && lifecycle.isAutoStartup()) {
+            throw SingletonProblems.startsByItself(origin);
+        }
+        if (bean instanceof TermTask task) {
+            return highlander.task(id, task);
+        }
+        if (bean instanceof Task task) {
+            return ChildSpec.task(id, task);
+        }
+        if (bean instanceof Lifecycle lifecycle) {
+            refuseStartBySpring(name, lifecycle, origin);
+            return ChildSpec.of(
+                    id, new OneCallStart<>(id, new LifecycleService(lifecycle, LOOK_EVERY), lifecycle::start));
+        }
+        if (bean instanceof Runnable runnable) {
+            return ChildSpec.task(id, runnable::run);
+        }
+        throw SingletonProblems.nothingToRun(
+                origin, AopUtils.getTargetClass(bean).getName());
+    }
+
+    private void refuseStartBySpring(String name, Lifecycle lifecycle, String origin) {
+        if (!(lifecycle instanceof SmartLifecycle)) {
+            new AutoStartups(beans).starterOf(name).ifPresent(starter -> {
+                throw SingletonProblems.startedWithItsUser(origin, starter);
+            });
+        }
+    }
+
+    SingletonBean ofMethod(String name, String origin, Method method, ClusterSingleton annotation) {
+        if (!hasParametersToGive(method)) {
+            throw SingletonProblems.badParameters(origin);
+        }
+        if (annotation.catchUp()) {
+            throw SingletonProblems.badSingleton(
+                    origin,
+                    new IllegalArgumentException("catchUp is for @Scheduled methods, and it has no @Scheduled."));
+        }
+        Object bean = beans.getBean(name);
+        warnOfTransactions(origin, bean, method);
+        Method invocable = invocable(method, bean, origin);
+        try {
+            Key key = Key.parse(text(annotation.value()));
+            ChildSpec child = isHandedTerm(method)
+                    ? highlander.task(key.toString(), term -> Beans.call(invocable, bean, term))
+                    : ChildSpec.task(key.toString(), () -> Beans.call(invocable, bean));
+            return singleton(annotation, key, with(annotation, child).restart(annotation.restart()), origin, name);
+        } catch (IllegalArgumentException e) {
+            throw SingletonProblems.badSingleton(origin, e);
+        }
+    }
+
+    /** Those methods of a bean, which share a key; empty if this instance does not run them, and must leave the key to others. */
+    Optional<SingletonBean> ofSchedule(String name, String origin, List<Method> methods, ClusterSingleton annotation) {
+        for (Method method : methods) {
+            if (!hasParametersToGive(method)) {
+                throw SingletonProblems.badParameters(origin);
+            }
+        }
+        Optional<ScheduledProcessor> processor = processor(origin);
+        if (processor.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} does not run on this instance, because it has @Scheduled and the application has no"
+                            + " @EnableScheduling. Add @EnableScheduling to a configuration class, unless this instance is not"
+                            + " to run scheduled methods.",
+                    origin);
+            return Optional.empty();
+        }
+        Object bean = beans.getBean(name);
+        Ticks ticks = beans.getBean(Ticks.class);
+        if (annotation.catchUp() && ticks == Ticks.NONE) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} has catchUp = true, which has no effect without a ledger. Set highlander.postgres.ledger=true on"
+                            + " all instances.",
+                    origin);
+        }
+        Map<Method, Method> invocable = new LinkedHashMap<>();
+        methods.forEach(each -> invocable.put(each, invocable(each, bean, origin)));
+        Schedule schedule = new Schedule(
+                processor.get(), bean, invocable, new EmbeddedValueResolver(beans), ticks, annotation.catchUp());
+        try {
+            if (annotation.restart() != Restart.ALWAYS
+                    || !annotation.expectProgress().isBlank()) {
+                throw new IllegalArgumentException("restart and expectProgress are not for @Scheduled methods.");
+            }
+            if (!schedule.isOn()) {
+                LOG.log(Level.INFO, "{0} does not run on this instance, because its schedule is off.", origin);
+                return Optional.empty();
+            }
+            Key key = Key.parse(text(annotation.value()));
+            ChildSpec child = highlander.child(key.toString(), schedule).shutdown(shutdown(patienceOfSpring));
+            return Optional.of(singleton(annotation, key, with(annotation, child), origin, name));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw SingletonProblems.badSingleton(origin, e);
+        }
+    }
+
+    private Optional<ScheduledProcessor> processor(String origin) {
+        ScheduledProcessor found = null;
+        for (ScheduledAnnotationBeanPostProcessor each :
+                beans.getBeansOfType(ScheduledAnnotationBeanPostProcessor.class).values()) {
+            if (!(each instanceof ScheduledProcessor processor)) {
+                throw SingletonProblems.otherProcessor(origin, each.getClass().getName());
+            }
+            found = processor;
+        }
+        return Optional.ofNullable(found);
+    }
+
+    private static boolean hasParametersToGive(Method method) {
+        return method.getParameterCount() == 0 || isHandedTerm(method);
+    }
+
+    private static boolean isHandedTerm(Method method) {
+        return method.getParameterCount() == 1 && method.getParameterTypes()[0] == Term.class;
+    }
+
+    /** As the bean has it, which may be a proxy. */
+    private static Method invocable(Method method, Object bean, String origin) {
+        Method invocable;
+        try {
+            invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+        } catch (IllegalStateException e) {
+            throw SingletonProblems.notThroughProxy(origin, e);
+        }
+        if (Modifier.isFinal(invocable.getModifiers()) && AopUtils.isCglibProxy(bean)) {
+            throw SingletonProblems.notThroughProxy(
+                    origin,
+                    new IllegalStateException("It is final, so it would run in the proxy, which has no fields."));
+        }
+        ReflectionUtils.makeAccessible(invocable);
+        return invocable;
+    }
+
+    private SingletonBean singleton(ClusterSingleton annotation, Key key, ChildSpec child, String origin, String bean) {
+        return new SingletonBean(
+                key, child, origin, bean, names(annotation.preferredNodes()), names(annotation.avoidedNodes()));
+    }
+
+    private List<String> names(String[] withPlaceholders) {
+        return Stream.of(withPlaceholders)
+                .flatMap(each -> Stream.of(text(each).split(",")))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+
+    private ChildSpec with(ClusterSingleton annotation, ChildSpec child) {
+        ChildSpec result = child;
+        String grace = text(annotation.grace());
+        if (!grace.isBlank()) {
+            result = result.shutdown(shutdown(DurationStyle.detectAndParse(grace)));
+        }
+        String progress = text(annotation.expectProgress());
+        return progress.isBlank() ? result : result.expectProgress(DurationStyle.detectAndParse(progress));
+    }
+
+    private static Shutdown shutdown(Duration grace) {
+        return grace.isZero() ? Shutdown.kill() : Shutdown.grace(grace);
+    }
+
+    private String text(String withPlaceholders) {
+        String resolved = beans.resolveEmbeddedValue(withPlaceholders);
+        return resolved == null ? "" : resolved;
+    }
+}

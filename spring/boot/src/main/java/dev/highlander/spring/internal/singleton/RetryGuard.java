@@ -1,0 +1,117 @@
+package dev.highlander.spring.internal.singleton;
+
+import dev.highlander.Term;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+
+/**
+ * Keeps advice from using up the interrupt of a singleton. A retry library takes it for a failure, waits, and calls the method again.
+ *
+ * <p>This adds the innermost advice to proxies that exist, and creates none. It has no order, so it comes after the post-processors
+ * that create them.
+ */
+public final class RetryGuard implements SmartInstantiationAwareBeanPostProcessor {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** Of Spring Framework, Spring Retry and Resilience4j. By their simple names, since an application may do without them. */
+    private static final Set<String> RETRIES = Set.of("Retryable", "Retry");
+
+    private final ConfigurableListableBeanFactory beans;
+
+    public RetryGuard(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        return postProcessAfterInitialization(bean, name);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof Advised outermost) {
+            Advised proxy = outermost;
+            while (AopProxyUtils.getSingletonTarget(proxy) instanceof Advised inner) {
+                proxy = inner;
+            }
+            advise(proxy, SingletonAnnotations.of(beans, name, AopProxyUtils.ultimateTargetClass(bean)));
+        }
+        return bean;
+    }
+
+    private static void advise(Advised proxy, SingletonAnnotations marks) {
+        Advisor advisor = new DefaultPointcutAdvisor(new Methods(marks), new Guard(marks));
+        if (Stream.of(proxy.getAdvisors()).anyMatch(each -> each.getAdvice() instanceof Guard)
+                || !AopUtils.canApply(advisor, marks.type())) {
+            return;
+        }
+        if (proxy.isFrozen()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} has a frozen proxy, so Highlander can''t keep its advice from retrying a method after a key is lost."
+                            + " Exclude InterruptedException from the retries, and begin the method with term.ensureHeld().",
+                    marks.origin());
+        } else {
+            proxy.addAdvisor(advisor);
+        }
+    }
+
+    /** The methods that are singletons, and retried methods that a singleton may call. */
+    private static final class Methods extends StaticMethodMatcherPointcut {
+        private final SingletonAnnotations marks;
+
+        Methods(SingletonAnnotations marks) {
+            this.marks = marks;
+        }
+
+        @Override
+        public boolean matches(Method method, Class<?> type) {
+            return marks.isEntry(method)
+                    || isRetried(AopUtils.getMostSpecificMethod(method, marks.type()))
+                    || isRetried(marks.type());
+        }
+
+        private static boolean isRetried(AnnotatedElement element) {
+            return MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream()
+                    .anyMatch(each -> RETRIES.contains(each.getType().getSimpleName()));
+        }
+    }
+
+    private record Guard(SingletonAnnotations marks) implements MethodInterceptor {
+        @Override
+        public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+            Term term = Term.current().orElse(null);
+            if (term == null) {
+                return call.proceed();
+            }
+            try {
+                if (marks.isEntry(call.getMethod())) { // other methods may clean up after a loss
+                    term.ensureHeld();
+                }
+                return call.proceed();
+            } catch (Throwable e) {
+                if (!term.isHeld() || NestedExceptionUtils.getMostSpecificCause(e) instanceof InterruptedException) {
+                    Thread.currentThread().interrupt(); // ends the wait before the next attempt
+                }
+                throw e;
+            }
+        }
+    }
+}

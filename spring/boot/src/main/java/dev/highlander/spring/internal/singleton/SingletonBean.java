@@ -1,0 +1,29 @@
+package dev.highlander.spring.internal.singleton;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.lock.Key;
+import dev.highlander.spring.HighlanderCustomizer;
+import dev.highlander.supervisor.ChildSpec;
+import java.util.List;
+
+/**
+ * A singleton that the application defines.
+ *
+ * @param key what must be unique
+ * @param child what runs
+ * @param origin where it is defined, for people
+ * @param bean the name of the bean that runs, and has to be there for as long as it does
+ * @param preferred the instances that should run it
+ * @param avoided the instances that should run it only if no other can
+ */
+record SingletonBean(
+        Key key, ChildSpec child, String origin, String bean, List<String> preferred, List<String> avoided) {
+    /** Without names of its own it has those that a {@link HighlanderCustomizer} has set. */
+    Singleton start(Highlander highlander) {
+        Highlander here =
+                preferred.isEmpty() ? highlander : highlander.preferredNodes(preferred.toArray(String[]::new));
+        here = avoided.isEmpty() ? here : here.avoidedNodes(avoided.toArray(String[]::new));
+        return here.start(key, child);
+    }
+}

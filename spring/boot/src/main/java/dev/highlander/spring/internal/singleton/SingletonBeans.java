@@ -1,0 +1,131 @@
+package dev.highlander.spring.internal.singleton;
+
+import dev.highlander.Highlander;
+import dev.highlander.lock.Key;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.scheduled.Schedule;
+import dev.highlander.supervisor.ChildSpec;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/**
+ * Finds the singletons that an application defines: its {@link ChildSpec} beans, its beans that are a {@link
+ * ClusterSingleton}, and the methods of beans that are.
+ */
+final class SingletonBeans {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** The scope of Spring Cloud's {@code @RefreshScope}. Its beans are made anew when the configuration changes. */
+    private static final String REFRESH = "refresh";
+
+    /** Besides that, the scope of the servlet container's application. */
+    private static final Set<String> ONE_AT_A_TIME = Set.of("application", REFRESH);
+
+    private final ConfigurableListableBeanFactory beans;
+    private final ChildFactory children;
+    private final List<SingletonBean> found = new ArrayList<>();
+
+    private SingletonBeans(ConfigurableListableBeanFactory beans, Highlander highlander, Duration patienceOfSpring) {
+        this.beans = beans;
+        this.children = new ChildFactory(beans, highlander, patienceOfSpring);
+    }
+
+    /**
+     * All of them, checked. {@code patienceOfSpring} is for how long Spring lets a phase of its lifecycle stop.
+     *
+     * @throws SetupException if one can't be run, or two have one key
+     */
+    static List<SingletonBean> find(
+            ConfigurableListableBeanFactory beans, Highlander highlander, Duration patienceOfSpring) {
+        SingletonBeans search = new SingletonBeans(beans, highlander, patienceOfSpring);
+        SingletonAnnotations.all(beans).forEach(search::look);
+        refuseDuplicates(search.found);
+        search.found.forEach(singleton -> refuseWhatCannotRun(highlander, singleton));
+        return List.copyOf(search.found);
+    }
+
+    private void look(SingletonAnnotations marks) {
+        String name = marks.name();
+        marks.refuseUnguardedCalls();
+        ClusterSingleton onBean = marks.onBean();
+        if (onBean != null && !marks.scheduled().isEmpty()) {
+            requireOne(name, marks.origin());
+            children.ofSchedule(name, marks.origin(), marks.scheduled(), onBean).ifPresent(found::add);
+        } else if (onBean != null || ChildSpec.class.isAssignableFrom(marks.type())) {
+            requireOne(name, marks.origin());
+            warnOfRefresh(name, marks.origin());
+            found.add(children.ofBean(name, marks.origin(), onBean));
+        }
+        marks.onMethods().forEach((method, annotation) -> {
+            String origin = marks.origin(method);
+            requireOne(name, origin);
+            if (Schedule.annotations(method).isEmpty()) {
+                warnOfRefresh(name, origin);
+                found.add(children.ofMethod(name, origin, method, annotation));
+            } else {
+                children.ofSchedule(name, origin, List.of(method), annotation).ifPresent(found::add);
+            }
+        });
+    }
+
+    private void requireOne(String name, String origin) {
+        // The proxy is one bean, even if there is another bean behind it for each request.
+        boolean isProxyOfMany = scopeBehindProxy(name)
+                .filter(scope -> !ONE_AT_A_TIME.contains(scope))
+                .isPresent();
+        if (!beans.isSingleton(name) || isProxyOfMany) {
+            throw SingletonProblems.notOneBean(origin);
+        }
+    }
+
+    /** A refresh waits until all calls of the bean have returned, and later calls wait for the refresh. */
+    private void warnOfRefresh(String name, String origin) {
+        if (scopeBehindProxy(name).filter(REFRESH::equals).isPresent()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} runs without end, and its bean has @RefreshScope. A refresh of the configuration waits until it has ended,"
+                            + " and all callers of the bean wait for the refresh. Remove @RefreshScope, and read the settings that"
+                            + " change from another bean.",
+                    origin);
+        }
+    }
+
+    private Optional<String> scopeBehindProxy(String name) {
+        String target = ScopedProxyUtils.getTargetBeanName(name);
+        return beans.containsBeanDefinition(target)
+                ? Optional.of(String.valueOf(beans.getBeanDefinition(target).getScope()))
+                : Optional.empty();
+    }
+
+    private static void refuseDuplicates(List<SingletonBean> singletons) {
+        Map<Key, SingletonBean> known = new HashMap<>();
+        for (SingletonBean singleton : singletons) {
+            SingletonBean earlier = known.putIfAbsent(singleton.key(), singleton);
+            if (earlier != null) {
+                throw SingletonProblems.duplicateKey(
+                        singleton.key().toString(), inSentence(earlier.origin()), inSentence(singleton.origin()));
+            }
+        }
+    }
+
+    private static String inSentence(String origin) {
+        return "t" + origin.substring(1);
+    }
+
+    /** Now rather than when it is started. */
+    private static void refuseWhatCannotRun(Highlander highlander, SingletonBean singleton) {
+        try {
+            ChildSpec unused = highlander.wrap(singleton.key(), singleton.child());
+        } catch (IllegalArgumentException e) {
+            throw SingletonProblems.badSingleton(singleton.origin(), e);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package dev.highlander.spring.internal.singleton;
+
+import dev.highlander.spring.internal.SetupException;
+import org.jspecify.annotations.Nullable;
+
+/** Mistakes in the definition of a singleton, each with its remedy. */
+final class SingletonProblems {
+    private SingletonProblems() {}
+
+    static SetupException duplicateKey(String key, String first, String second) {
+        return problem(
+                "Two singletons have the key \"" + key + "\": " + first + " and " + second
+                        + ". They would exclude each other, so one of them would never run.",
+                "Give each a key of its own.");
+    }
+
+    static SetupException nothingToRun(String origin, String type) {
+        return problem(
+                origin + " is a @ClusterSingleton, and its type, " + type + ", has nothing to run.",
+                "Put @ClusterSingleton on the method to run, or implement Runnable, Task, TermTask or Lifecycle, or give a"
+                        + " ChildSpec.");
+    }
+
+    static SetupException startsByItself(String origin) {
+        return problem(
+                origin
+                        + " is a @ClusterSingleton and a SmartLifecycle that starts by itself, so Spring would start it on"
+                        + " every instance.",
+                "Return false from its isAutoStartup(), or set its autoStartup to false: Highlander starts it on one.");
+    }
+
+    static SetupException startedWithItsUser(String origin, String user) {
+        return problem(
+                origin + " is a @ClusterSingleton, but Spring also starts it on every instance, because the bean \""
+                        + user + "\" starts by itself and depends on it.",
+                "Let it implement SmartLifecycle and return false from isAutoStartup(): Highlander starts it on one.");
+    }
+
+    static SetupException badParameters(String origin) {
+        return problem(
+                origin + " is a @ClusterSingleton with parameters that nobody can give.",
+                "Let it have none, or a single dev.highlander.Term.");
+    }
+
+    static SetupException returnsAtOnce(String origin, String why) {
+        return problem(
+                origin + " is a @ClusterSingleton, but it " + why
+                        + ", so it returns while its work still runs. Highlander"
+                        + " could not stop that work when the key is lost, and would start it again beside it.",
+                "Let it return when its work is done. Highlander calls it on a thread of its own.");
+    }
+
+    static SetupException calledBySpring(String origin, String method, String why, String remedy) {
+        return problem(
+                origin + " is a @ClusterSingleton, but Spring also calls " + method + "() on every instance, because "
+                        + why + ".",
+                remedy
+                        + " Highlander calls the method on one instance, and calls it again after it has returned. To repeat"
+                        + " work at intervals, use @Scheduled.");
+    }
+
+    static SetupException notOneBean(String origin) {
+        return problem(
+                origin + " is a @ClusterSingleton, and there is not one bean of it but one for each use (its scope).",
+                "Make the bean a singleton of its application context, which is the default scope.");
+    }
+
+    static SetupException inOtherContext(String origin) {
+        return problem(
+                origin
+                        + " is a @ClusterSingleton, or has one, in a parent or child context without Highlander. There, Spring runs"
+                        + " its @Scheduled methods on every instance, and nothing starts the others.",
+                "Add @EnableAutoConfiguration to that context, or move the bean to a context that has it.");
+    }
+
+    static SetupException notThroughProxy(String origin, IllegalStateException why) {
+        return problem(
+                origin + " can't be called through the proxy of its bean: " + why.getMessage(),
+                "Don't make it private or final, and let the proxy be a subclass (proxyTargetClass), not one of interfaces.",
+                why);
+    }
+
+    static SetupException overruled(String origin) {
+        return problem(
+                origin
+                        + " is a ChildSpec, and its @ClusterSingleton has a restart, a grace or an expectProgress, which a"
+                        + " ChildSpec says itself.",
+                "Say that by the ChildSpec's restart(…), shutdown(…) and expectProgress(…), and leave the key in the"
+                        + " annotation.");
+    }
+
+    static SetupException runsBesides(String origin, String scheduled) {
+        return problem(
+                origin + " is a @ClusterSingleton that can run as a whole, and also has @Scheduled methods, such as "
+                        + scheduled + "(). One key can't mean both.",
+                "Move the @Scheduled methods to a bean of their own. There, @ClusterSingleton on the class runs them on one"
+                        + " instance, and without it they run on every instance.");
+    }
+
+    static SetupException otherProcessor(String origin, String type) {
+        return problem(
+                origin + " has @Scheduled, and the application has a processor of @Scheduled of its own, " + type
+                        + ", which would run it on every instance.",
+                "Remove that bean and use @EnableScheduling.");
+    }
+
+    static SetupException badSingleton(String origin, RuntimeException why) {
+        return problem(
+                origin + " can't be run: " + why.getMessage(), "Change what @ClusterSingleton or ChildSpec says.", why);
+    }
+
+    private static SetupException problem(String what, String remedy) {
+        return problem(what, remedy, null);
+    }
+
+    private static SetupException problem(String what, String remedy, @Nullable Throwable cause) {
+        return new SetupException(what, remedy, cause);
+    }
+}

@@ -1,0 +1,275 @@
+package dev.highlander.spring.internal.singleton;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.lock.StuckChildException;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.connections.PoolWaitCheck;
+import dev.highlander.spring.internal.scheduled.ScheduledRun;
+import dev.highlander.supervisor.Exit;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * The application's singletons, started when all else has been and stopped before all else, so that what they use is there.
+ * Each start of the context opens them anew.
+ */
+public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializingSingleton, DisposableBean {
+    public static final String BEAN = "highlanderSingletons";
+
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    private final Highlander highlander;
+    private final ConfigurableListableBeanFactory beans;
+    private final Optional<PoolWaitCheck> waits;
+    private final Optional<String> advice;
+    private final int phase;
+    private final Duration patienceOfSpring;
+    private final Duration lingering;
+
+    /**
+     * The thread that called {@link #stop} and was interrupted while it waited, as a child is that ends its own
+     * application. {@link #destroy} restores its interrupt. Before that, it would cut short what else the thread closes.
+     */
+    private volatile @Nullable Thread interrupted;
+
+    /** The names of the beans that were found to be singletons, or to have some; null before the search. */
+    private volatile @Nullable Set<String> known;
+
+    // Guarded by this.
+    private List<SingletonBean> defined = List.of();
+    private final List<Singleton> open = new ArrayList<>();
+    private boolean running;
+    private CountDownLatch stopped = new CountDownLatch(1);
+
+    /**
+     * {@code advice} is logged if there are singletons. {@code patienceOfSpring} is for how long Spring waits for a phase to
+     * stop, and {@code lingering} for how long the JVM goes on for a child that has ignored its stop.
+     */
+    public SingletonsLifecycle(
+            Highlander highlander,
+            ConfigurableListableBeanFactory beans,
+            Optional<PoolWaitCheck> waits,
+            Optional<String> advice,
+            int phase,
+            Duration patienceOfSpring,
+            Duration lingering) {
+        this.highlander = highlander;
+        this.beans = beans;
+        this.waits = waits;
+        this.advice = advice;
+        this.phase = phase;
+        this.patienceOfSpring = patienceOfSpring;
+        this.lingering = lingering;
+    }
+
+    /** When a mistake still ends the start of the application. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        ShutdownLogging.carry();
+        List<SingletonBean> found = SingletonBeans.find(beans, highlander, patienceOfSpring);
+        for (SingletonBean singleton : found) {
+            stopBefore(singleton.bean());
+            warnOfLongStop(singleton);
+        }
+        if (!found.isEmpty()) {
+            waits.ifPresent(each -> each.warn(beans));
+            advice.ifPresent(text -> LOG.log(Level.INFO, text));
+        }
+        synchronized (this) {
+            defined = found;
+        }
+        known = found.stream().map(SingletonBean::bean).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Called when Spring makes a bean with {@link ClusterSingleton}. */
+    void warnIfUnknown(SingletonAnnotations marks) {
+        Set<String> found = known;
+        String name = marks.name();
+        if (found != null
+                && !found.contains(
+                        ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name)) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} is a @ClusterSingleton, or has one, and it does not run on this instance. Spring made the bean only"
+                            + " after the start, and its class was not known before. Let its @Bean method return that class,"
+                            + " or register the bean before the start.",
+                    marks.origin());
+        }
+    }
+
+    /** That bean is stopped, and destroyed, after this. So are the beans of this phase that it uses. */
+    private void stopBefore(String bean) {
+        dependOn(bean);
+        stopBeforeWhatItUses(bean, new HashSet<>());
+    }
+
+    /** Within a phase Spring goes by who depends on whom, and looks no further than through other lifecycles. */
+    private void stopBeforeWhatItUses(String bean, Set<String> seen) {
+        for (String used : beans.getDependenciesForBean(bean)) {
+            if (seen.add(used)) {
+                if (beans.getSingleton(used) instanceof SmartLifecycle lifecycle && lifecycle.getPhase() == phase) {
+                    dependOn(used);
+                }
+                stopBeforeWhatItUses(used, seen);
+            }
+        }
+    }
+
+    /** Does nothing if Spring would then start a lifecycle on every instance. The order of stops matters less than that. */
+    private void dependOn(String bean) {
+        if (!new AutoStartups(beans).wouldFollowFrom(bean)) {
+            beans.registerDependentBean(bean, BEAN);
+        }
+    }
+
+    private void warnOfLongStop(SingletonBean singleton) {
+        long grace = singleton.child().shutdown().nanos();
+        if (grace != Long.MAX_VALUE && grace > patienceOfSpring.toNanos()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} may take {1} s to stop, and Spring closes what it uses after {2} s: raise"
+                            + " spring.lifecycle.timeout-per-shutdown-phase, or let it stop sooner.",
+                    singleton.origin(),
+                    grace / 1_000_000_000,
+                    patienceOfSpring.toSeconds());
+        }
+    }
+
+    @Override
+    public synchronized void start() {
+        if (!running) {
+            running = true;
+            if (!defined.isEmpty()) {
+                keepAlive(stopped);
+            }
+            defined.forEach(singleton -> open.add(singleton.start(highlander)));
+        }
+    }
+
+    /** A standby is no reason to end, and all other threads of a singleton are daemons: an application may have no server. */
+    private static void keepAlive(CountDownLatch stopped) {
+        Thread waiting = new Thread(
+                () -> {
+                    try {
+                        stopped.await();
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt(); // by somebody who wants all threads to end
+                    }
+                },
+                "highlander-keep-alive");
+        waiting.setDaemon(false);
+        waiting.start();
+    }
+
+    /**
+     * Returns when all have stopped, since of the beans of one phase Spring stops the next at once: those that run as
+     * singletons would be stopped by both. But it waits no longer than Spring does for a phase.
+     */
+    @Override
+    public void stop(Runnable callback) {
+        FutureTask<?> once = new FutureTask<>(callback, null);
+        Thread closer = new Thread(
+                () -> {
+                    try {
+                        stop();
+                    } finally {
+                        once.run();
+                    }
+                },
+                "highlander-stop");
+        closer.start();
+        if (ScheduledRun.isOnThisThread()) {
+            Thread.currentThread().interrupt(); // it ends its own application, and would wait for itself
+        }
+        try {
+            closer.join(Math.max(1, patienceOfSpring.toMillis()));
+        } catch (InterruptedException e) {
+            interrupted = Thread.currentThread();
+            once.run();
+        }
+    }
+
+    /** All at once, since any of them may take its time. */
+    @Override
+    public void stop() {
+        List<Singleton> latestFirst;
+        CountDownLatch alive;
+        synchronized (this) {
+            latestFirst = new ArrayList<>(open);
+            open.clear();
+            running = false;
+            alive = stopped;
+            stopped = new CountDownLatch(1);
+        }
+        Collections.reverse(latestFirst);
+        CountDownLatch closing = new CountDownLatch(latestFirst.size());
+        for (Singleton singleton : latestFirst) {
+            Thread closer = new Thread(() -> close(singleton, closing), "highlander-stop " + singleton.key());
+            closer.setDaemon(false); // as it would be where a child stops its own application
+            closer.start();
+        }
+        alive.countDown();
+        try {
+            closing.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // they go on closing, on threads of their own
+        }
+    }
+
+    /** Spring 6 destroys without a stop what was started by an application whose start failed then. */
+    @Override
+    public void destroy() {
+        stop();
+        if (interrupted == Thread.currentThread()) {
+            interrupted = null;
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Afterwards the JVM must not end under a child that still ends its application, or that would lose its exit status. */
+    private void close(Singleton singleton, CountDownLatch closing) {
+        try {
+            singleton.close();
+        } catch (StuckChildException e) {
+            LOG.log(Level.ERROR, e.getMessage());
+        } finally {
+            closing.countDown();
+        }
+        try {
+            Exit unused = singleton.closed().toCompletableFuture().get(lingering.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // Then nobody waits for it any more.
+        }
+    }
+
+    @Override
+    public synchronized boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public int getPhase() {
+        return phase;
+    }
+}

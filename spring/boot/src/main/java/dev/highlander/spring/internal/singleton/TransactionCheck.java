@@ -1,0 +1,83 @@
+package dev.highlander.spring.internal.singleton;
+
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+
+/**
+ * Warns of a singleton whose transactions are not what its annotations promise: one that runs as a whole in one transaction, and
+ * one that calls a transactional method past the proxy of its bean, so that there is none.
+ */
+final class TransactionCheck {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** An annotation by its name, since an application may do without it, and its attribute for the propagation. */
+    private record Kind(String annotation, String propagation) {}
+
+    private static final List<Kind> KINDS = List.of(
+            new Kind("org.springframework.transaction.annotation.Transactional", "propagation"),
+            new Kind("jakarta.transaction.Transactional", "value"));
+
+    private static final Set<String> WITHOUT = Set.of("SUPPORTS", "NOT_SUPPORTED", "NEVER");
+
+    private TransactionCheck() {}
+
+    /** Checks {@code entry}, a method of {@code type} that is called once for each start of a singleton. */
+    static void warn(String origin, Class<?> type, Method entry) {
+        if (isTransactional(entry)) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} is @Transactional, so it runs in one transaction from its start to its end. If it is a loop,"
+                            + " nobody sees what it writes until it is stopped, and the database can''t clear away what"
+                            + " is deleted meanwhile. Open a transaction for each step with a TransactionTemplate; if the"
+                            + " class has @Transactional, put @Transactional(propagation = Propagation.NOT_SUPPORTED) on"
+                            + " this method.",
+                    origin);
+            return;
+        }
+        String missed = SelfCalls.of(type, entry).stream()
+                .filter(TransactionCheck::isTransactional)
+                .map(method -> method.getName() + "()")
+                .distinct()
+                .collect(Collectors.joining(", "));
+        if (!missed.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} calls {1} of the same bean, and the @Transactional of that has no effect: Spring begins a"
+                            + " transaction only for calls from other beans. Begin it with a TransactionTemplate, or move the"
+                            + " called method to another bean.",
+                    origin,
+                    missed);
+        }
+    }
+
+    /** The annotation of the method goes before that of its class, which does not mean private methods. */
+    private static boolean isTransactional(Method method) {
+        return transaction(MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY))
+                .or(() -> Modifier.isPrivate(method.getModifiers())
+                        ? Optional.empty()
+                        : transaction(
+                                MergedAnnotations.from(method.getDeclaringClass(), SearchStrategy.TYPE_HIERARCHY)))
+                .filter(propagation -> !WITHOUT.contains(propagation))
+                .isPresent();
+    }
+
+    /** The propagation of the transaction that is asked for. */
+    private static Optional<String> transaction(MergedAnnotations annotations) {
+        return KINDS.stream()
+                .flatMap(kind -> Stream.of(annotations.get(kind.annotation))
+                        .filter(MergedAnnotation::isPresent)
+                        .map(found -> found.getValue(kind.propagation)
+                                .map(Object::toString)
+                                .orElse("")))
+                .findFirst();
+    }
+}

@@ -1,0 +1,215 @@
+package dev.highlander.spring.internal.singleton;
+
+import dev.highlander.spring.internal.scheduled.Schedule;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.CommandLineRunner;
+import org.springframework.context.Lifecycle;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+
+/**
+ * Ways in which a singleton's method runs without Highlander: Spring calls it on every instance, or it goes on in another
+ * thread after it has returned. Either makes several copies, and nothing would say so.
+ */
+final class UnguardedCalls {
+    /**
+     * Annotations for which Spring calls a method, besides all that end in {@code Listener}. By their simple names, since most
+     * belong to libraries that an application may do without.
+     */
+    private static final Set<String> ANNOTATIONS = Set.of(
+            "Scheduled",
+            "PostConstruct",
+            "PreDestroy",
+            "Autowired",
+            "Inject",
+            "RequestMapping",
+            "MessageMapping",
+            "ServiceActivator",
+            "InboundChannelAdapter",
+            "ReadOperation",
+            "WriteOperation",
+            "DeleteOperation",
+            "ManagedOperation");
+
+    /** Interfaces whose methods Spring calls on every bean that has them. */
+    private static final List<Class<?>> INTERFACES = List.of(
+            InitializingBean.class,
+            SmartInitializingSingleton.class,
+            DisposableBean.class,
+            AutoCloseable.class,
+            FactoryBean.class,
+            ApplicationRunner.class,
+            CommandLineRunner.class,
+            Lifecycle.class);
+
+    /** Destroy methods that Spring infers for a bean made by a {@code @Bean} method. */
+    private static final Set<String> INFERRED = Set.of("close", "shutdown");
+
+    /**
+     * Types by which a caller can stop what goes on after a method has returned. By their full names, since an application may
+     * have a class {@code Subscription} of its own.
+     */
+    private static final Set<String> HANDLES = Set.of(
+            "io.reactivex.disposables.Disposable",
+            "io.reactivex.rxjava3.disposables.Disposable",
+            "java.lang.Process",
+            "java.lang.Thread",
+            "java.util.concurrent.Flow$Subscription",
+            "kotlinx.coroutines.Deferred",
+            "kotlinx.coroutines.Job",
+            "org.reactivestreams.Subscription",
+            "reactor.core.Disposable");
+
+    private static final Set<String> ASYNC = Set.of("Async", "Asynchronous");
+
+    /** Methods by which a bean runs as a whole. Spring may call {@code stop} as it likes: that makes no second copy. */
+    static final Set<String> ENTRIES = Set.of("run", "start");
+
+    /**
+     * A call that Spring makes by itself.
+     *
+     * @param why for which reason
+     * @param remedy how to do without it
+     */
+    private record Call(String why, String remedy) {}
+
+    private UnguardedCalls() {}
+
+    /**
+     * Checks a method that is a singleton.
+     *
+     * @param definition of its bean, if there is one
+     * @throws SetupException if it takes a detour
+     */
+    static void refuse(String origin, Method method, Class<?> type, @Nullable BeanDefinition definition) {
+        refuseAsync(origin, method, type);
+        if (returnsBeforeItsEnd(method.getReturnType())) {
+            throw SingletonProblems.returnsAtOnce(
+                    origin, "returns a " + method.getReturnType().getSimpleName());
+        }
+        refuseCall(origin, method, call(method, type, INTERFACES.stream(), definition));
+    }
+
+    /**
+     * Checks a bean that is a singleton as a whole.
+     *
+     * @param definition of the bean, if there is one
+     * @throws SetupException if it takes a detour
+     */
+    static void refuse(String origin, Class<?> type, @Nullable BeanDefinition definition) {
+        MethodFilter entries = method -> ENTRIES.contains(method.getName());
+        for (Method entry : MethodIntrospector.selectMethods(type, entries)) {
+            refuseAsync(origin, entry, type);
+            // Highlander starts a lifecycle in place of Spring, and sees to it that Spring does not.
+            Stream<Class<?>> others = INTERFACES.stream().filter(each -> each != Lifecycle.class);
+            refuseCall(origin, entry, call(entry, type, others, definition));
+        }
+    }
+
+    private static void refuseCall(String origin, Method method, Optional<Call> call) {
+        if (call.isPresent()) {
+            throw SingletonProblems.calledBySpring(
+                    origin, method.getName(), call.get().why(), call.get().remedy());
+        }
+    }
+
+    private static Optional<Call> call(
+            Method method, Class<?> type, Stream<Class<?>> interfaces, @Nullable BeanDefinition definition) {
+        return byAnnotation(method)
+                .or(
+                        () -> interfaces
+                                .filter(each -> each.isAssignableFrom(type)
+                                        && ClassUtils.hasMethod(each, method.getName(), method.getParameterTypes()))
+                                .findFirst()
+                                .map(
+                                        each -> new Call(
+                                                "it is a method of " + each.getSimpleName(),
+                                                "Move the work to a method that only Highlander calls, and put @ClusterSingleton on that.")))
+                .or(() -> byDefinition(method, definition));
+    }
+
+    private static Optional<Call> byAnnotation(Method method) {
+        boolean isSchedule = !Schedule.annotations(method).isEmpty(); // which runs where the key is held
+        return annotations(method).stream()
+                .filter(each -> {
+                    String name = simpleName(each);
+                    return (ANNOTATIONS.contains(name) && !(isSchedule && name.equals("Scheduled")))
+                            || name.endsWith("Listener");
+                })
+                .findFirst()
+                .map(each -> "@" + simpleName(each.getRoot()))
+                .map(name -> new Call("it has " + name, "Remove " + name + "."));
+    }
+
+    private static Optional<Call> byDefinition(Method method, @Nullable BeanDefinition definition) {
+        if (!(definition instanceof AbstractBeanDefinition known)) {
+            return Optional.empty();
+        }
+        if (names(known.getInitMethodNames(), method)) {
+            return Optional.of(new Call(
+                    "it is the init method of its bean", "Remove the init method from the definition of the bean."));
+        }
+        String[] destroy = known.getDestroyMethodNames();
+        boolean inferred = destroy != null
+                && List.of(destroy).contains(AbstractBeanDefinition.INFER_METHOD)
+                && INFERRED.contains(method.getName())
+                && Modifier.isPublic(method.getModifiers());
+        return inferred || names(destroy, method)
+                ? Optional.of(new Call(
+                        "it is the destroy method of its bean",
+                        "Give the method another name, or the bean another destroy method."))
+                : Optional.empty();
+    }
+
+    /** Names of private methods have their class before them in an application that was processed ahead of time. */
+    private static boolean names(String @Nullable [] names, Method method) {
+        return names != null
+                && Stream.of(names)
+                        .map(name -> name.substring(name.lastIndexOf('.') + 1))
+                        .anyMatch(method.getName()::equals);
+    }
+
+    private static void refuseAsync(String origin, Method method, Class<?> type) {
+        if (Stream.concat(annotations(method).stream(), annotations(type).stream())
+                .anyMatch(each -> ASYNC.contains(simpleName(each)))) {
+            throw SingletonProblems.returnsAtOnce(origin, "is @Async");
+        }
+    }
+
+    private static MergedAnnotations annotations(AnnotatedElement element) {
+        return MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY);
+    }
+
+    private static String simpleName(MergedAnnotation<?> annotation) {
+        return annotation.getType().getSimpleName();
+    }
+
+    private static boolean returnsBeforeItsEnd(Class<?> result) {
+        return result != void.class
+                && (Future.class.isAssignableFrom(result)
+                        || CompletionStage.class.isAssignableFrom(result)
+                        || HANDLES.contains(result.getName())
+                        || ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null);
+    }
+}
