@@ -79,7 +79,7 @@ sealed interface ClusterMessage {
     /** The last message of a member. It runs nothing any more. */
     record Goodbye(ViewId view, PossibleHolders possibleHolders) implements ClusterMessage {}
 
-    /** A text of {@link dev.highlander.lock.Messages}. Send it only by {@link Texts}: earlier members can't read it. */
+    /** A text of {@link dev.highlander.lock.Messages}. Send it only by {@link Mailbox}: earlier members can't read it. */
     record Said(ViewId view, String namespace, String text) implements ClusterMessage {}
 
     // Parts of messages.

@@ -36,7 +36,7 @@ final class ClusterProtocol {
     private final HighestToken highest = new HighestToken();
     private final LoneStart loneStart;
     private final Member member;
-    private final Texts texts = new Texts();
+    private final Mailbox mailbox = new Mailbox();
     private final ArrayDeque<Heard> early = new ArrayDeque<>();
     private final List<Event> forMember = new ArrayList<>();
     private final List<Event> forRegistry = new ArrayList<>();
@@ -118,18 +118,18 @@ final class ClusterProtocol {
         }
         forMember.clear();
         forRegistry.clear();
-        actions.addAll(texts.take());
+        actions.addAll(mailbox.take());
         return actions;
     }
 
     private void route(Event event, Moment now) {
         if (event instanceof Heard heard) {
-            if (!texts.hear(heard.from(), heard.message(), view, now.at())) {
+            if (!mailbox.hear(heard.from(), heard.message(), view, now.at())) {
                 route(heard);
             }
         } else if (event instanceof Event.Say say) {
             if (view != null && self != null) {
-                texts.say(say.namespace(), say.text(), self, view, now.at());
+                mailbox.say(say.namespace(), say.text(), self, view, now.at());
             }
         } else if (event instanceof Installed installed) {
             install(installed, now);
@@ -156,7 +156,7 @@ final class ClusterProtocol {
         self = installed.self();
         view = next;
         loneStart.installed(next);
-        texts.install(next);
+        mailbox.install(next);
         Registry previous = registry;
         registry = null;
         forRegistry.removeIf(event -> !(event instanceof Heard heard && continuesSettle(heard.message())));

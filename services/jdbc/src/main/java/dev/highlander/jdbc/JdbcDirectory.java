@@ -1,6 +1,17 @@
 package dev.highlander.jdbc;
 
-import dev.highlander.jdbc.TableSql.Sql;
+import dev.highlander.jdbc.internal.connection.LogIns;
+import dev.highlander.jdbc.internal.connection.UrlConnector;
+import dev.highlander.jdbc.internal.protocol.TableRules;
+import dev.highlander.jdbc.internal.session.AsciiText;
+import dev.highlander.jdbc.internal.session.Errors;
+import dev.highlander.jdbc.internal.session.KeyId;
+import dev.highlander.jdbc.internal.session.Problems;
+import dev.highlander.jdbc.internal.session.RefusedException;
+import dev.highlander.jdbc.internal.session.Statements;
+import dev.highlander.jdbc.internal.session.TableSql;
+import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.jdbc.internal.session.Tables;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -90,7 +101,7 @@ public final class JdbcDirectory {
      */
     public Map<String, String> notes(Namespace namespace) {
         try (Connection connection = open()) {
-            return Tables.notes(on(connection), KeyId.of(JdbcLocks.TEXTS, namespace));
+            return Tables.notes(on(connection), KeyId.of(namespace));
         } catch (SQLException e) {
             if (Errors.isRefused(e)) {
                 return Map.of();

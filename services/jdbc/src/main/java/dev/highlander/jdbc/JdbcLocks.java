@@ -1,5 +1,13 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.jdbc.internal.connection.Connector;
+import dev.highlander.jdbc.internal.connection.DataSourceConnector;
+import dev.highlander.jdbc.internal.connection.UrlConnector;
+import dev.highlander.jdbc.internal.protocol.JdbcBounds;
+import dev.highlander.jdbc.internal.protocol.TableRules;
+import dev.highlander.jdbc.internal.session.Identity;
+import dev.highlander.jdbc.internal.session.JdbcSession;
+import dev.highlander.jdbc.internal.session.KeyId;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -39,9 +47,6 @@ import org.jspecify.annotations.Nullable;
  * a child whose key is lost is down within 0.3 of the lease, or else its JVM halts.
  */
 public final class JdbcLocks implements Locks {
-    /** Stands for the namespace in the tables of messages and notes. */
-    static final Key TEXTS = Key.of("highlander messages");
-
     private final Node node;
     private final Namespace namespace;
     private final TableRules rules;

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.jdbc.internal.session.Problems;
 import dev.highlander.lock.Condition.Problem;
 
 /** A database can't be asked. The message says why, and what to do. */

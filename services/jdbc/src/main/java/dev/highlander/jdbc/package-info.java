@@ -1,9 +1,8 @@
 /**
- * Keys in ordinary tables of a SQL database, through plain JDBC.
+ * Keys in ordinary tables of a SQL database, through plain JDBC. {@link dev.highlander.jdbc.JdbcLocks} is the entry for users.
  *
- * <p>Each node has one row and one heartbeat, whatever the number of its keys. Start reading with {@link
- * dev.highlander.jdbc.TableProtocol}, which decides everything, and {@link dev.highlander.jdbc.TableRules}, which has the
- * rules that safety rests on. {@code proof/spec/table.md} is the specification.
+ * <p>Each node has one row and one heartbeat, whatever the number of its keys. To learn how it works, start reading at
+ * {@code internal.protocol.TableProtocol}.
  */
 @NullMarked
 package dev.highlander.jdbc;

@@ -2,6 +2,9 @@ package dev.highlander.jdbc;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.jdbc.internal.protocol.Request;
+import dev.highlander.jdbc.internal.session.Tables;
+import dev.highlander.jdbc.internal.session.TablesTest;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import java.sql.Connection;

@@ -1,0 +1,103 @@
+package dev.highlander.cluster;
+
+import dev.highlander.cluster.ClusterMessage.Ask;
+import dev.highlander.cluster.ClusterMessage.Said;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the texts of {@link Messages} between members. Has no threads, no I/O and no clock.
+ *
+ * <p>Members of earlier versions report a {@link Said} as an error, so it goes only to members that have announced that they
+ * read it. The announcement is an {@link Ask} with the number {@link #ANNOUNCEMENT}, which no question has. Earlier members
+ * take it for a question, and nobody waits for their answer. A member announces itself when it has something to say, or when
+ * it hears another announcement. So a cluster in which nobody says anything has no additional messages.
+ */
+final class Mailbox {
+    static final long ANNOUNCEMENT = -1;
+
+    private static final ClusterKey ANNOUNCED = new ClusterKey("highlander", Key.of("texts"));
+    /** A member that does not answer gets the next announcement after so long. */
+    private static final long AGAIN_NANOS = 5_000_000_000L;
+    /** An answer to an announcement can be on its way for so long. */
+    private static final long CROSSING_NANOS = 1_000_000_000L;
+
+    private static final int MOST_WAITING = 100;
+
+    private final Map<Peer, Other> others = new HashMap<>();
+    private final List<Action> actions = new ArrayList<>();
+
+    /** Another member. */
+    private static final class Other {
+        private boolean reads;
+        private boolean isGreeted;
+        private long greetedAt;
+        private final List<Said> waiting = new ArrayList<>();
+    }
+
+    /** Sends a text to all members of the view. */
+    void say(String namespace, String text, Peer self, ClusterView view, long now) {
+        Said said = new Said(view.id(), namespace, text);
+        for (Peer each : view.members()) {
+            Other other = others.computeIfAbsent(each, peer -> new Other());
+            if (each.equals(self) || other.reads) {
+                actions.add(new Action.Send(each, said));
+                continue;
+            }
+            if (!other.isGreeted || now - other.greetedAt >= AGAIN_NANOS) {
+                other.waiting.clear(); // they are too old by now
+                greet(each, other, view, now);
+            }
+            if (other.waiting.size() < MOST_WAITING) {
+                other.waiting.add(said);
+            }
+        }
+    }
+
+    private void greet(Peer peer, Other other, ClusterView view, long now) {
+        other.isGreeted = true;
+        other.greetedAt = now;
+        actions.add(new Action.Send(peer, new Ask(view.id(), ANNOUNCEMENT, ANNOUNCED)));
+    }
+
+    /** Takes what is for this class. Returns whether it was. */
+    boolean hear(Peer from, ClusterMessage message, @Nullable ClusterView view, long now) {
+        boolean isMember = view != null && view.members().contains(from);
+        if (message instanceof Said said) {
+            if (isMember) {
+                actions.add(new Action.Told(said.namespace(), said.text()));
+            }
+            return true;
+        }
+        if (!(message instanceof Ask ask) || ask.question() != ANNOUNCEMENT) {
+            return false;
+        }
+        if (view != null && isMember) {
+            Other other = others.computeIfAbsent(from, peer -> new Other());
+            other.reads = true;
+            if (!other.isGreeted || now - other.greetedAt >= CROSSING_NANOS) {
+                greet(from, other, view, now);
+            }
+            other.waiting.forEach(said -> actions.add(new Action.Send(from, said)));
+            other.waiting.clear();
+        }
+        return true;
+    }
+
+    /** Forgets those who are gone. */
+    void install(ClusterView view) {
+        others.keySet().retainAll(view.members());
+    }
+
+    /** Returns the actions since the last call. */
+    List<Action> take() {
+        List<Action> taken = List.copyOf(actions);
+        actions.clear();
+        return taken;
+    }
+}

@@ -1,0 +1,92 @@
+package dev.highlander.jdbc.internal.connection;
+
+import dev.highlander.time.Time;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the connections of one node. A log-in may take longer than any request: a driver first waits for each silent host of
+ * its URL. So a log-in goes on when its request is given up, and its result serves a later request.
+ */
+public final class LogIns {
+    private final Time time;
+    private final Connector connector;
+    private final String node;
+
+    // Guarded by this.
+    private CompletableFuture<Connection> latest = new CompletableFuture<>();
+    private @Nullable Connection spare;
+    private boolean closed;
+
+    public LogIns(Time time, Connector connector, String node) {
+        this.time = time;
+        this.connector = connector;
+        this.node = node;
+    }
+
+    /** Begins a log-in, since earlier ones may hang for ever. Cancel the result to give up. */
+    public synchronized CompletableFuture<Connection> next() {
+        latest = new CompletableFuture<>();
+        if (spare != null) {
+            latest.complete(spare);
+            spare = null;
+        } else {
+            var unused = time.fork("highlander-jdbc-log-in " + node, this::logIn);
+        }
+        return latest;
+    }
+
+    private void logIn() {
+        Connection opened;
+        try {
+            opened = connector.open();
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            fail(e);
+            return;
+        }
+        if (!offer(opened)) {
+            close(opened, false);
+        }
+    }
+
+    private synchronized void fail(Throwable why) {
+        latest.completeExceptionally(why);
+    }
+
+    private synchronized boolean offer(Connection opened) {
+        if (latest.complete(opened)) {
+            return true;
+        }
+        if (closed || spare != null || !latest.isCompletedExceptionally()) {
+            return false;
+        }
+        spare = opened;
+        return true;
+    }
+
+    public synchronized void close() {
+        closed = true;
+        if (spare != null) {
+            abort(spare);
+            spare = null;
+        }
+    }
+
+    /** Closes a connection whatever it does at the moment, and returns at once. */
+    public void abort(Connection open) {
+        var unused = time.fork("highlander-jdbc-abort " + node, () -> close(open, true));
+    }
+
+    /** A pool has to notice that a connection is broken or has other settings, and so it is aborted first. */
+    private static void close(Connection open, boolean used) {
+        try (open) {
+            if (used) {
+                open.abort(Runnable::run);
+            }
+        } catch (SQLException | RuntimeException e) {
+            // It is closed, or its database will notice.
+        }
+    }
+}

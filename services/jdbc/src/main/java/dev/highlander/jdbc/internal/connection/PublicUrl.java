@@ -1,0 +1,40 @@
+package dev.highlander.jdbc.internal.connection;
+
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The part of a JDBC URL that people may see: driver, hosts and database. Each driver has other places for secrets. */
+public final class PublicUrl {
+    private static final Pattern DRIVER = Pattern.compile("jdbc:([\\w+-]+:)*(//)?");
+    /** Parameters follow. If an {@code @} comes before the next {@code =}, the character belongs to a password instead. */
+    private static final Pattern PARAMETERS = Pattern.compile("[?;](?![^=]*@)");
+    /** The same for drivers that know no other separator. A {@code ;} belongs to a password there. */
+    private static final Pattern QUERY = Pattern.compile("\\?(?![^=]*@)");
+    /** Of MySQL, {@code (host=db,port=3306)} or {@code (host=db)(port=3306)}; of Oracle, the latter. */
+    private static final Pattern HOST = Pattern.compile(
+            "[(,]\\s*host\\s*=([^(),]*)(\\)?\\s*[(,]\\s*port\\s*=([^(),]*))?", Pattern.CASE_INSENSITIVE);
+
+    private PublicUrl() {}
+
+    public static String of(String url) {
+        Matcher start = DRIVER.matcher(url);
+        String driver = start.lookingAt() ? start.group() : "";
+        boolean hasQuery = driver.matches("jdbc:(mysql|mariadb|postgresql|oracle)\\b.*");
+        String address = (hasQuery ? QUERY : PARAMETERS).split(url, 2)[0];
+        if (address.contains("(")) {
+            return driver + HOST.matcher(address).results().map(PublicUrl::host).collect(Collectors.joining(","));
+        }
+        int login = address.lastIndexOf('@');
+        if (driver.startsWith("jdbc:oracle:")) {
+            return driver + (login < 0 ? "" : address.substring(login));
+        }
+        return login < 0 ? address : driver + address.substring(login + 1);
+    }
+
+    private static String host(MatchResult found) {
+        return found.group(1).strip()
+                + (found.group(3) == null ? "" : ":" + found.group(3).strip());
+    }
+}

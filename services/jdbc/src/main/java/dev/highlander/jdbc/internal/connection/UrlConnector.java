@@ -1,0 +1,57 @@
+package dev.highlander.jdbc.internal.connection;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Properties;
+
+/** Connections to a JDBC URL. */
+public final class UrlConnector implements Connector {
+    private final String url;
+    private final Properties properties;
+
+    public UrlConnector(String url, Properties properties) {
+        this.url = url;
+        this.properties = (Properties) properties.clone();
+        if (url.startsWith("jdbc:postgresql:")) {
+            // One message for each statement: a cut between Execute and Sync would keep the row locks.
+            setDefault("preferQueryMode", "simple");
+            // A pooler that works by transaction does not know what was prepared in an earlier one.
+            setDefault("prepareThreshold", "0");
+        } else if (url.startsWith("jdbc:mysql:")) {
+            // A return to the first host of the URL blocks a heartbeat for as long as that host is silent.
+            setDefault("secondsBeforeRetrySource", "0");
+            setDefault("queriesBeforeRetrySource", "0");
+        } else if (url.startsWith("jdbc:sqlserver:")) {
+            // The columns are varchar, and their indexes don't serve a comparison with nvarchar.
+            setDefault("sendStringParametersAsUnicode", "false");
+        }
+    }
+
+    private void setDefault(String property, String value) {
+        if (!url.contains(property)) {
+            properties.putIfAbsent(property, value);
+        }
+    }
+
+    @Override
+    public Connection open() throws SQLException {
+        try {
+            return DriverManager.getConnection(url, properties);
+        } catch (SQLException | RuntimeException e) {
+            String message = String.valueOf(e.getMessage());
+            if (!message.contains(url)) {
+                throw e;
+            }
+            // The URL may have a password, and logs show causes too. So this one has no cause.
+            throw e instanceof SQLException sql
+                    ? new SQLException(message.replace(url, where()), sql.getSQLState(), sql.getErrorCode())
+                    : new SQLException(message.replace(url, where()));
+        }
+    }
+
+    @Override
+    public String where() {
+        return PublicUrl.of(url);
+    }
+}

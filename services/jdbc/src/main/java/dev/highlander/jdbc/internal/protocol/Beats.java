@@ -1,0 +1,81 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
+import dev.highlander.spi.Moment;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Watches the beats of other runs by this node's own monotonic clock (rule 6). */
+public final class Beats {
+    private final TableRules rules;
+    private final Map<String, Seen> seen = new LinkedHashMap<>();
+
+    private record Seen(NodeRow row, long since) {}
+
+    public Beats(TableRules rules) {
+        this.rules = rules;
+    }
+
+    /** Takes the rows of all other runs. Returns whether keys may have come free since the last time. */
+    public boolean read(List<NodeRow> rows, Moment sent, Moment received) {
+        boolean freed = false;
+        for (NodeRow row : rows) {
+            Seen before = seen.get(row.run());
+            if (before == null || !rules.standsStill(before.row.beat(), row.beat())) {
+                seen.put(row.run(), new Seen(row, rules.watchedFrom(sent, received)));
+            }
+            freed |= before != null && before.row.freed() != row.freed();
+        }
+        Set<String> present = rows.stream().map(NodeRow::run).collect(Collectors.toSet());
+        return seen.keySet().retainAll(present) || freed;
+    }
+
+    boolean areThereOthers() {
+        return !seen.isEmpty();
+    }
+
+    /** A run whose beat has stood still for too long, if there is one. */
+    @Nullable
+    NodeRow dead(long now) {
+        return seen.values().stream()
+                .filter(each -> now >= deadAt(each))
+                .map(Seen::row)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether a run has a row, and its beat has not stood still for too long. */
+    public boolean isAlive(String run, long now) {
+        Seen each = seen.get(run);
+        return each != null && now < deadAt(each);
+    }
+
+    /** Lets {@link #dead} find other runs first, since the row of this one could not be deleted. */
+    void putLast(String run) {
+        Seen each = seen.remove(run);
+        if (each != null) {
+            seen.put(run, each);
+        }
+    }
+
+    void forget(String run) {
+        seen.remove(run);
+    }
+
+    /** When {@link #dead} will find the next run if its beat stands still. */
+    long nextDeadAt(long now) {
+        return seen.values().stream()
+                .mapToLong(this::deadAt)
+                .filter(at -> at > now)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private long deadAt(Seen each) {
+        return each.since + rules.deadAfter(each.row.lease());
+    }
+}

@@ -1,0 +1,29 @@
+package dev.highlander.jdbc.internal.protocol;
+
+/** An event for {@link TableProtocol}. */
+public sealed interface Event {
+    /** Somebody here wants a key. {@code name} is for people who read the table. */
+    record Claim(long claim, String key, String name) implements Event {}
+
+    record Withdraw(long claim) implements Event {}
+
+    /** The child is down, or was never started. */
+    record Release(long hold) implements Event {}
+
+    /** Somebody here has a question that is no part of the protocol. */
+    record Ask(Request.Question question) implements Event {}
+
+    /** This node has a text for all others. */
+    record Say(String text) implements Event {}
+
+    /** Somebody here wants to hear all notes, now and in each run, before this node takes a key. */
+    record Recall() implements Event {}
+
+    record Replied(long request, Reply reply) implements Event {}
+
+    /** All claims are withdrawn. The node leaves once its last hold is released. */
+    record Close() implements Event {}
+
+    /** Time has passed. */
+    record Tick() implements Event {}
+}

@@ -1,0 +1,42 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.lock.Holder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The reply to a {@link Request}. */
+public sealed interface Reply {
+    /** How many rows were changed or counted. */
+    record Rows(long count) implements Reply {}
+
+    record Looked(Server server) implements Reply {}
+
+    /** {@code texts} is the number of texts that are there for all nodes. */
+    record Nodes(List<NodeRow> rows, long texts) implements Reply {}
+
+    /** The row of one run. */
+    record NodeRow(String run, long beat, long freed, long lease) {}
+
+    /** Keys and their tokens: those that are free, that were taken, or that the run has, as the request asked. */
+    record Keys(Map<String, Long> tokens) implements Reply {}
+
+    record Texts(List<TextRow> rows) implements Reply {}
+
+    /** A text and its number among those of its sender. */
+    record TextRow(String sender, long number, String text) {}
+
+    /** Texts by their ids. */
+    record Notes(Map<String, String> texts) implements Reply {}
+
+    record Held(Optional<Holder> holder) implements Reply {}
+
+    /** The database has undone the request, because of a deadlock for instance. It can be sent again. */
+    record Undone() implements Reply {}
+
+    /** The database refuses the request, or a lock blocks it. A quick second attempt would fare the same. */
+    record Refused() implements Reply {}
+
+    /** Nobody knows what came of it. The connection is closed, and the request may still be executed. */
+    record None() implements Reply {}
+}

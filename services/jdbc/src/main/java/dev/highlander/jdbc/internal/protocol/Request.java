@@ -1,0 +1,80 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import java.util.Map;
+
+/** One request to the database. Most are one statement, and each statement commits by itself (rule 9). */
+public sealed interface Request {
+    /** A request about several keys, by their ids. */
+    sealed interface Batch extends Request {
+        Map<String, ?> keys();
+    }
+
+    /** A request to the table of texts. Taking keys does not depend on it. */
+    sealed interface AboutTexts extends Request {}
+
+    /** Reads what {@link Server} has, and checks that this user may take keys. */
+    record Look() implements Request {}
+
+    /** Inserts the row of a new run. */
+    record Enter(String run) implements Request {}
+
+    /**
+     * Confirms that the run has its row, on the server where it began, and tells others how often it has released keys.
+     *
+     * @param lowestBeat a row with a lower beat comes from an older copy of the table (rule 10)
+     */
+    record Beat(String run, String incarnation, long lowestBeat, long freed) implements Request {}
+
+    /** Reads the rows of all runs. */
+    record Poll() implements Request {}
+
+    /** Deletes the row of a run whose beat still stands where it was seen. */
+    record Fence(String run, long beat) implements Request {}
+
+    /** Deletes the row of a run of this node. */
+    record Leave(String run) implements Request {}
+
+    /** Creates the rows of keys that have none, and reads which of these keys have no living holder. Maps ids to names. */
+    record Find(Map<String, String> keys) implements Batch {}
+
+    /** Takes keys, each only if its token is still the one that was read. The other values are those of a {@link Beat}. */
+    record Take(String run, String incarnation, long lowestBeat, Map<String, Tokens> keys) implements Batch {}
+
+    /** The token that was read, and the one that the taker's term will have. */
+    record Tokens(long seen, long next) {}
+
+    /** Gives keys back by the tokens of their terms. */
+    record Release(String run, Map<String, Long> keys) implements Batch {}
+
+    /** Counts the keys of a run, and checks that this user may still take keys. */
+    record Count(String run) implements Request {}
+
+    /** Reads the keys of a run, with their tokens. */
+    record ReadOwn(String run) implements Request {}
+
+    /** Notes that a node has waited long enough in this incarnation of the server. */
+    record Settle(String incarnation) implements Request {}
+
+    /** Adds texts for other nodes, by their numbers. */
+    record Say(String sender, Map<Long, String> texts) implements AboutTexts {}
+
+    /** Reads the texts that are there, in the order of their senders and numbers. */
+    record Hear() implements AboutTexts {}
+
+    /** Deletes the texts of a sender up to a number. */
+    record Forget(String sender, long upTo) implements AboutTexts {}
+
+    /** Reads all notes. */
+    record Recall() implements Request {}
+
+    /** A request of somebody here, who waits for the answer to this number. */
+    sealed interface Question extends Request {
+        long number();
+    }
+
+    /** Puts a note in the place of an earlier one, or removes that if the text is empty. */
+    record Keep(long number, String id, String text) implements Question {}
+
+    /** Reads who holds a key. */
+    record Ask(long number, String key) implements Question {}
+}

@@ -1,0 +1,651 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.jdbc.internal.protocol.Contest.Tenure;
+import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
+import dev.highlander.jdbc.internal.protocol.Request.Tokens;
+import dev.highlander.lock.Loss;
+import dev.highlander.spi.Moment;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides about all the keys of one node: events and the time go in, actions come out. It has no threads, no I/O and no
+ * clock.
+ *
+ * <p>A node has one row, its <em>run</em>, and confirms it by heartbeats. All its keys name that row as their holder. If a
+ * beat stands still for too long, any other node deletes the row, and all the keys are free. One request is under way at a
+ * time. {@link TableRules} has the rules that safety rests on.
+ */
+public final class TableProtocol {
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final int MOST_RECALLS = 3;
+
+    private final TableRules rules;
+    private final Supplier<String> newRunId;
+    private final Beats beats;
+    private final Mailbox mailbox;
+    private final Setbacks setbacks;
+
+    private final Map<String, Contest> contests = new HashMap<>();
+    private final Map<Long, Contest> claims = new HashMap<>();
+    private final Map<Long, Tenure> holds = new LinkedHashMap<>();
+    private final Map<Long, Request> questions = new LinkedHashMap<>();
+    /** Keys that somebody here wants and nobody here has. */
+    private final Set<String> open = new HashSet<>();
+    /** Keys whose rows have to be read or created, with their names. Sorted, so that two nodes don't deadlock. */
+    private final SortedMap<String, String> unknown = new TreeMap<>();
+    /** Open keys that had no living holder when they were last read, with their tokens. */
+    private final SortedMap<String, Long> free = new TreeMap<>();
+    /** Keys that the present run has in the table and shall not keep, with the tokens of their terms. */
+    private final SortedMap<String, Long> givenUp = new TreeMap<>();
+
+    private @Nullable Run run;
+    /** Runs that are over, while their rows may still be there. */
+    private final List<Run> over = new ArrayList<>();
+    /** The incarnation that has lost rows of this node, until a run has waited in full since then (rule 10). */
+    private @Nullable String doubted;
+
+    private @Nullable Flight flight;
+    private long lastRequest;
+    private long lastHold;
+    private int failures;
+    private long pausedUntil;
+    private boolean closing;
+
+    private long beatAt;
+    private long pollAt;
+    private long lookAt;
+    private long countAt;
+    private long readFreeAt;
+    private boolean countDiffers;
+    /**
+     * The last heartbeat was so slow that the next one is due. While no key is held, something else goes first then, or
+     * nothing else ever would.
+     */
+    private boolean othersFirst;
+    /** The last request was a question. Something else goes first then, so that many questions delay no heartbeat. */
+    private boolean askedLast;
+    /** Whether anybody here wants to know the notes. */
+    private boolean recalls;
+    /** How often the notes may still be asked for before a key is taken. A broken table must not stop this node for ever. */
+    private int recallsLeft;
+
+    private List<Action> actions = new ArrayList<>();
+    /** The time of the present event, or of the last one. */
+    private Moment now = new Moment(0, 0, 0);
+
+    private record Flight(long number, Request request, Moment sent, long limit) {}
+
+    /** {@code newRunId} gives a random id each time. */
+    public TableProtocol(TableRules rules, Supplier<String> newRunId) {
+        this.rules = rules;
+        this.newRunId = newRunId;
+        this.beats = new Beats(rules);
+        this.mailbox = new Mailbox(newRunId);
+        this.setbacks = new Setbacks(rules);
+    }
+
+    public List<Action> on(Event event, Moment at) {
+        actions = new ArrayList<>();
+        now = at;
+        endLease();
+        setbacks.expire(now.at());
+        if (event instanceof Event.Claim claim) {
+            claim(claim);
+        } else if (event instanceof Event.Withdraw withdraw) {
+            withdraw(withdraw.claim());
+        } else if (event instanceof Event.Release release) {
+            release(release.hold());
+        } else if (event instanceof Event.Ask ask) {
+            questions.put(ask.question().number(), ask.question());
+        } else if (event instanceof Event.Recall) {
+            recalls = true;
+            recallsLeft = MOST_RECALLS;
+        } else if (event instanceof Event.Say say) {
+            mailbox.send(say.text());
+        } else if (event instanceof Event.Replied replied) {
+            if (flight != null && flight.number == replied.request()) {
+                replied(flight, replied.reply());
+            }
+        } else if (event instanceof Event.Close) {
+            closing = true;
+            pausedUntil = Math.min(pausedUntil, now.at());
+            List.copyOf(claims.keySet()).forEach(this::withdraw);
+        }
+        if (flight != null && now.at() >= flight.limit) {
+            actions.add(new Action.Disconnect(flight.limit - flight.sent.at()));
+            replied(flight, new Reply.None());
+        }
+        sendNext();
+        return actions;
+    }
+
+    /** When {@link Event.Tick} is due if nothing else happens before. */
+    public long wakeAt() {
+        if (isFinished()) {
+            return NEVER;
+        }
+        long leaseEnds = run == null || run.trust == null
+                ? NEVER
+                : run.trust.deadBy(rules.lease().nanos(), now.leap());
+        return Math.min(leaseEnds, flight != null ? flight.limit : pausedUntil > now.at() ? pausedUntil : nextDueAt());
+    }
+
+    /** A request that is due already and was not sent waits for the end of its setback. */
+    private long nextDueAt() {
+        LongStream.Builder times = LongStream.builder().add(setbacks.nextRetryAt(now.at()));
+        if (run != null) {
+            times.add(beatAt).add(pollAt).add(beats.nextDeadAt(now.at()));
+            if (isSettled()) {
+                times.add(countAt).add(open.isEmpty() ? NEVER : readFreeAt);
+                free.keySet().forEach(key -> times.add(contest(key).leftUntil));
+            } else {
+                times.add(run.takesFrom).add(run.server.incarnationMayReturn() ? NEVER : lookAt);
+            }
+        }
+        return times.build().filter(at -> at > now.at()).min().orElse(NEVER);
+    }
+
+    /** Whether keys that come free are taken. */
+    public boolean isReady() {
+        return run != null && run.trust != null && isSettled() && !setbacks.hinder();
+    }
+
+    /** Whether some kind of request has failed, and has not succeeded since. */
+    public boolean hasSetbacks() {
+        return setbacks.areThereAny();
+    }
+
+    private boolean isSettled() {
+        return run != null && now.at() >= run.takesFrom;
+    }
+
+    public boolean isFinished() {
+        return closing && holds.isEmpty() && run == null && over.isEmpty();
+    }
+
+    // What claimants want.
+
+    private void claim(Event.Claim claim) {
+        if (closing) {
+            return;
+        }
+        Contest contest = contests.get(claim.key());
+        if (contest == null) {
+            contest = new Contest(claim.key(), claim.name());
+            contests.put(claim.key(), contest);
+            unknown.put(claim.key(), claim.name());
+        }
+        contest.claims.add(claim.claim());
+        claims.put(claim.claim(), contest);
+        reopen(contest);
+    }
+
+    private void withdraw(long claim) {
+        Contest contest = claims.remove(claim);
+        if (contest != null) {
+            contest.claims.remove(claim);
+            reopen(contest);
+        }
+    }
+
+    private void release(long hold) {
+        Tenure held = holds.remove(hold);
+        if (held == null) {
+            return;
+        }
+        held.run().holds--;
+        Contest contest = held.contest();
+        contest.held = null;
+        if (contest.claims.remove(held.claim())) {
+            contest.claims.add(held.claim()); // others in this process come first
+        }
+        if (held.run() == run) {
+            givenUp.put(contest.key, held.token());
+        }
+        reopen(contest);
+    }
+
+    private void reopen(Contest contest) {
+        if (contest.isOpen()) {
+            open.add(contest.key);
+            return;
+        }
+        open.remove(contest.key);
+        free.remove(contest.key);
+        if (contest.isIdle()) {
+            contests.remove(contest.key);
+            unknown.remove(contest.key);
+        }
+    }
+
+    private Contest contest(String key) {
+        Contest contest = contests.get(key);
+        if (contest == null) {
+            throw new IllegalStateException("Nobody here wants the key " + key + ".");
+        }
+        return contest;
+    }
+
+    // What becomes of the run.
+
+    private void endLease() {
+        if (run != null
+                && run.trust != null
+                && now.at() >= run.trust.deadBy(rules.lease().nanos(), now.leap())) {
+            end(run, Loss.EXPIRED);
+        }
+    }
+
+    /** Its row stays until its children are down, and a new run begins meanwhile. */
+    private void end(Run ended, Loss why) {
+        run = null;
+        over.add(ended);
+        givenUp.clear();
+        free.clear();
+        setbacks.clear();
+        contests.forEach((key, contest) -> unknown.put(key, contest.name)); // the next server may have lost these rows
+        countDiffers = false;
+        for (Tenure held : holds.values()) {
+            if (held.run() == ended) {
+                actions.add(new Action.Lose(held.id(), why));
+            }
+        }
+    }
+
+    /** Rule 10: others may still run keys that the table shows as free. */
+    private void endForLostRows(Run present) {
+        doubted = rules.waitsAfterLostRows() ? present.server.incarnation() : null;
+        end(present, Loss.REVOKED);
+    }
+
+    private boolean mayTakeAtOnce(Server server) {
+        return doubted == null && rules.isSettled(server);
+    }
+
+    private boolean isPresent(String id) {
+        return run != null && run.id.equals(id);
+    }
+
+    // What to send next.
+
+    private void sendNext() {
+        if (flight != null || now.at() < pausedUntil) {
+            return;
+        }
+        Request request = next();
+        if (request != null) {
+            boolean isUrgent = closing || (run != null && run.trust != null);
+            flight = new Flight(++lastRequest, request, now, now.at() + rules.replyLimit(isUrgent));
+            actions.add(new Action.Send(flight.number, request));
+        }
+    }
+
+    private @Nullable Request next() {
+        if (closing && run != null && rules.mayLeave(holds.size())) {
+            end(run, Loss.DISCONNECTED);
+        }
+        for (Run each : over) {
+            if (rules.mayLeave(each.holds) && (closing || allows(Request.Leave.class))) {
+                return new Request.Leave(each.id);
+            }
+        }
+        if (run == null) {
+            return closing ? null : new Request.Look();
+        }
+        if (!run.entered) {
+            return new Request.Enter(run.id);
+        }
+        if (askedLast) {
+            askedLast = false;
+            Request other = nextOf(run);
+            return other == null ? nextQuestion(run) : other;
+        }
+        Request question = nextQuestion(run);
+        askedLast = question != null;
+        return question == null ? nextOf(run) : question;
+    }
+
+    /** Its request must be sent, since {@link Mailbox#next} returns some of them only once. */
+    private @Nullable Request nextQuestion(Run present) {
+        if (!questions.isEmpty()) {
+            return questions.values().iterator().next();
+        }
+        boolean beatsFirst = present.holds > 0 && now.at() >= beatAt; // a child depends on that heartbeat
+        return beatsFirst || !allows(Request.AboutTexts.class) ? null : mailbox.next(now.at());
+    }
+
+    private @Nullable Request nextOf(Run present) {
+        boolean due = now.at() >= beatAt || present.freed != present.freedTold;
+        Request other = due && !(othersFirst && present.holds == 0) ? null : nextOther(present);
+        othersFirst = false;
+        return other == null && due
+                ? new Request.Beat(present.id, present.server.incarnation(), present.lowestBeat, present.freed)
+                : other;
+    }
+
+    private @Nullable Request nextOther(Run present) {
+        if (present.trust == null) {
+            return null;
+        }
+        SortedMap<String, Long> released = setbacks.batch(Request.Release.class, givenUp, now.at());
+        if (!released.isEmpty()) {
+            return new Request.Release(present.id, released);
+        }
+        if (recallsLeft > 0 && allows(Request.Recall.class)) {
+            return new Request.Recall();
+        }
+        if (now.at() >= pollAt && allows(Request.Poll.class)) {
+            return new Request.Poll();
+        }
+        NodeRow dead = beats.dead(now.at());
+        if (dead != null && allows(Request.Fence.class)) {
+            return new Request.Fence(dead.run(), dead.beat());
+        }
+        Request find = nextFind();
+        if (find != null) {
+            return find;
+        }
+        if (!isSettled()) {
+            return !present.server.incarnationMayReturn() && now.at() >= lookAt ? new Request.Look() : null;
+        }
+        doubted = null;
+        if (present.settles && allows(Request.Settle.class)) {
+            return new Request.Settle(present.server.incarnation());
+        }
+        if (countDiffers && allows(Request.ReadOwn.class)) {
+            return new Request.ReadOwn(present.id);
+        }
+        if (now.at() >= countAt && allows(Request.Count.class)) {
+            return new Request.Count(present.id);
+        }
+        Request take = recallsLeft > 0 ? null : nextTake(present);
+        if (take != null || open.isEmpty() || now.at() < readFreeAt) {
+            return take;
+        }
+        readFreeAt = now.at() + rules.lease().nanos();
+        open.forEach(key -> unknown.put(key, contest(key).name));
+        return nextFind();
+    }
+
+    private boolean allows(Class<? extends Request> kind) {
+        return setbacks.allow(kind, now.at());
+    }
+
+    private @Nullable Request nextFind() {
+        SortedMap<String, String> names = setbacks.batch(Request.Find.class, unknown, now.at());
+        return names.isEmpty() ? null : new Request.Find(names);
+    }
+
+    /** A key whose release is not confirmed is left out: that release could still hit the new term. */
+    private @Nullable Request nextTake(Run present) {
+        SortedMap<String, Long> due = new TreeMap<>(free);
+        due.keySet().removeIf(key -> now.at() < contest(key).leftUntil || givenUp.containsKey(key));
+        SortedMap<String, Tokens> keys = new TreeMap<>();
+        setbacks.batch(Request.Take.class, due, now.at())
+                .forEach((key, seen) ->
+                        keys.put(key, new Tokens(seen, rules.nextToken(seen, now.wallMicros() / 1000))));
+        return keys.isEmpty()
+                ? null
+                : new Request.Take(present.id, present.server.incarnation(), present.lowestBeat, keys);
+    }
+
+    // What came of it.
+
+    private void replied(Flight done, Reply reply) {
+        flight = null;
+        if (reply instanceof Reply.Undone) {
+            pausedUntil = now.at() + rules.poll() / 4;
+            failed(done.request, reply);
+            return;
+        }
+        boolean isTrusted = run != null && run.trust != null;
+        if (reply instanceof Reply.None || reply instanceof Reply.Refused) {
+            boolean isRefused = reply instanceof Reply.Refused;
+            failures++;
+            pausedUntil = now.at() + (isRefused && !isTrusted ? rules.backoff(failures) : rules.pause(failures));
+            if (done.request instanceof Request.Leave || (isTrusted && isDelayedAlone(done.request))) {
+                setbacks.failed(done.request, isRefused, now.at());
+            }
+            failed(done.request, reply);
+            return;
+        }
+        if (isTrusted || done.request instanceof Request.Beat) {
+            failures = 0;
+        }
+        setbacks.succeeded(done.request);
+        if (done.request instanceof Request.Look && reply instanceof Reply.Looked looked) {
+            looked(looked.server());
+        } else if (done.request instanceof Request.Enter enter && reply instanceof Reply.Rows) {
+            if (run != null && isPresent(enter.run())) {
+                run.entered = true;
+                beatAt = now.at();
+            }
+        } else if (done.request instanceof Request.Beat beat && reply instanceof Reply.Rows rows) {
+            if (run != null && isPresent(beat.run())) {
+                beaten(run, beat, rows.count(), done.sent);
+            }
+        } else if (done.request instanceof Request.Poll && reply instanceof Reply.Nodes nodes) {
+            polled(nodes.rows(), done.sent);
+            mailbox.polled(nodes.texts());
+        } else if (done.request instanceof Request.Hear && reply instanceof Reply.Texts heard) {
+            mailbox.heard(heard.rows(), now.at()).forEach(text -> actions.add(new Action.Told(text)));
+        } else if (done.request instanceof Request.Forget forget && reply instanceof Reply.Rows) {
+            mailbox.forgotten(forget.sender(), forget.upTo());
+        } else if (done.request instanceof Request.Fence fence && reply instanceof Reply.Rows) {
+            beats.forget(fence.run());
+            readFreeAt = now.at();
+        } else if (done.request instanceof Request.Leave leave && reply instanceof Reply.Rows) {
+            over.removeIf(each -> each.id.equals(leave.run()));
+            readFreeAt = now.at();
+        } else if (done.request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
+            found(find, keys.tokens());
+        } else if (done.request instanceof Request.Take take && reply instanceof Reply.Keys keys) {
+            took(take, keys.tokens());
+        } else if (done.request instanceof Request.Release release && reply instanceof Reply.Rows) {
+            released(release);
+        } else if (done.request instanceof Request.Count count && reply instanceof Reply.Rows rows) {
+            countAt = now.at() + rules.lease().nanos();
+            countDiffers = run != null && isPresent(count.run()) && rows.count() != run.holds + givenUp.size();
+        } else if (done.request instanceof Request.ReadOwn own && reply instanceof Reply.Keys keys) {
+            if (run != null && isPresent(own.run())) {
+                compare(run, keys.tokens());
+            }
+        } else if (done.request instanceof Request.Settle && reply instanceof Reply.Rows) {
+            if (run != null) {
+                run.settles = false;
+            }
+        } else if (done.request instanceof Request.Question question) {
+            answer(question.number(), reply);
+        } else if (done.request instanceof Request.Recall && reply instanceof Reply.Notes notes) {
+            recallsLeft = 0;
+            actions.add(new Action.Recalled(notes.texts()));
+        } else if (done.request instanceof Request.Say && reply instanceof Reply.Rows) {
+            mailbox.said();
+        } else {
+            throw new IllegalArgumentException("A reply " + reply + " does not answer " + done.request + ".");
+        }
+    }
+
+    /** Nothing works without heartbeats and looks. A question is not asked again. */
+    private static boolean isDelayedAlone(Request request) {
+        return !(request instanceof Request.Beat
+                || request instanceof Request.Look
+                || request instanceof Request.Question);
+    }
+
+    /** What is still wanted is sent again in its turn, since it is derived from the state. */
+    private void failed(Request request, Reply reply) {
+        boolean isUnknown = !(reply instanceof Reply.Undone);
+        if (request instanceof Request.Enter enter
+                && run != null
+                && isPresent(enter.run())
+                && !rules.mayInsertAgain()) {
+            end(run, Loss.DISCONNECTED);
+        } else if (request instanceof Request.Take take && isUnknown) {
+            free.keySet().removeAll(take.keys().keySet());
+            readFreeAt = now.at();
+            countAt = now.at();
+        } else if (request instanceof Request.Leave leave && closing) {
+            over.removeIf(each -> each.id.equals(leave.run())); // the others will find that it is gone
+        } else if (request instanceof Request.Leave) {
+            Collections.rotate(over, -1); // only this row may be locked
+        } else if (request instanceof Request.Fence fence) {
+            beats.putLast(fence.run());
+        } else if (request instanceof Request.Question question && isUnknown) {
+            answer(question.number(), new Reply.None());
+        } else if (request instanceof Request.Recall && !(reply instanceof Reply.Refused)) {
+            recallsLeft--; // a lock on the table does not count: it passes, and a pause may be behind it
+        } else if (request instanceof Request.Say) {
+            mailbox.failed();
+        }
+        if (run == null && isUnknown) {
+            List.copyOf(questions.keySet()).forEach(question -> answer(question, new Reply.None()));
+        }
+    }
+
+    private void answer(long question, Reply reply) {
+        questions.remove(question);
+        actions.add(new Action.Answer(question, reply));
+    }
+
+    private void looked(Server server) {
+        lookAt = now.at() + rules.poll();
+        if (run == null) {
+            doubted = server.incarnation().equals(doubted) ? doubted : null;
+            if (!closing) {
+                run = new Run(newRunId.get(), server);
+            }
+        } else if (!isSettled() && server.incarnation().equals(run.server.incarnation()) && mayTakeAtOnce(server)) {
+            run.takesFrom = now.at();
+            run.settles = false;
+        }
+    }
+
+    private void beaten(Run present, Request.Beat beat, long rows, Moment sent) {
+        if (!rules.isConfirmed(rows)) {
+            if (present.trust == null) {
+                pausedUntil = now.at() + rules.poll(); // the next run may fare the same
+                actions.add(new Action.Stray());
+            }
+            endForLostRows(present);
+            return;
+        }
+        if (present.trust == null) {
+            begin(present);
+        }
+        present.lowestBeat++;
+        present.trust = rules.trustedFrom(sent, now);
+        present.freedTold = beat.freed();
+        beatAt = sent.at() + rules.lease().heartbeat();
+        othersFirst = now.at() >= beatAt;
+        actions.add(new Action.Trust(present.id, present.trust));
+    }
+
+    private void begin(Run present) {
+        recallsLeft = recalls ? MOST_RECALLS : 0;
+        pollAt = now.at();
+        readFreeAt = now.at();
+        countAt = now.at() + rules.lease().nanos();
+        present.takesFrom = now.at();
+        if (!mayTakeAtOnce(present.server)) {
+            present.takesFrom += rules.firstWait(present.server);
+            present.settles = !present.server.incarnationMayReturn();
+            actions.add(new Action.Wait(present.takesFrom, present.server, doubted != null));
+        }
+    }
+
+    private void polled(List<NodeRow> rows, Moment sent) {
+        pollAt = sent.at() + rules.poll();
+        Set<String> ours = new HashSet<>();
+        over.forEach(each -> ours.add(each.id));
+        if (run != null) {
+            ours.add(run.id);
+            for (NodeRow row : rows) {
+                if (row.run().equals(run.id)) {
+                    run.lowestBeat = Math.max(run.lowestBeat, row.beat()); // heartbeats whose replies were lost
+                }
+            }
+        }
+        List<NodeRow> others =
+                rows.stream().filter(row -> !ours.contains(row.run())).toList();
+        if (beats.read(others, sent, now)) {
+            readFreeAt = now.at();
+        }
+    }
+
+    private void found(Request.Find find, Map<String, Long> tokens) {
+        unknown.keySet().removeAll(find.keys().keySet());
+        free.keySet().removeAll(find.keys().keySet());
+        tokens.forEach(this::isFree);
+    }
+
+    private void isFree(String key, long token) {
+        if (open.contains(key)) {
+            free.put(key, token);
+        }
+    }
+
+    private void took(Request.Take take, Map<String, Long> taken) {
+        free.keySet().removeAll(take.keys().keySet());
+        if (run == null || !isPresent(take.run())) {
+            return; // these keys are free again when its row is deleted
+        }
+        for (Map.Entry<String, Long> each : taken.entrySet()) {
+            Contest contest = contests.get(each.getKey());
+            if (contest == null || !contest.isOpen()) {
+                givenUp.put(each.getKey(), each.getValue());
+                continue;
+            }
+            Tenure held = new Tenure(++lastHold, contest.claims.element(), contest, run, each.getValue());
+            contest.held = held;
+            run.holds++;
+            holds.put(held.id(), held);
+            open.remove(contest.key);
+            actions.add(new Action.Grant(held.claim(), held.id(), run.id, held.token()));
+        }
+    }
+
+    private void released(Request.Release release) {
+        if (run == null || !isPresent(release.run())) {
+            return;
+        }
+        run.freed++;
+        long leftUntil = beats.areThereOthers() ? now.at() + rules.poll() * 3 / 2 : now.at();
+        release.keys().forEach((key, token) -> {
+            givenUp.remove(key, token);
+            isFree(key, token);
+            if (open.contains(key)) {
+                contest(key).leftUntil = leftUntil;
+            }
+        });
+    }
+
+    /** A take whose reply was lost has given this run keys that it does not know of. */
+    private void compare(Run present, Map<String, Long> tokens) {
+        countDiffers = false;
+        for (Tenure held : holds.values()) {
+            if (held.run() == present && !Long.valueOf(held.token()).equals(tokens.get(held.contest().key))) {
+                endForLostRows(present); // somebody has changed the table
+                return;
+            }
+        }
+        tokens.forEach((key, token) -> {
+            Contest contest = contests.get(key);
+            if (contest == null || contest.held == null || contest.held.run() != present) {
+                givenUp.putIfAbsent(key, token);
+            }
+        });
+    }
+}

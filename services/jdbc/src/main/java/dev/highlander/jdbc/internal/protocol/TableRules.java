@@ -1,0 +1,114 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.jdbc.internal.session.TableSql;
+import dev.highlander.lock.Lease;
+import dev.highlander.spi.Moment;
+
+/**
+ * The rules that safety rests on, numbered as in {@code proof/spec/table.md}. Those that are missing here, and parts of
+ * others, are conditions of the statements in {@link TableSql}.
+ *
+ * <p>Each method depends on its arguments alone. Tests override one at a time, and the simulation then finds two running
+ * copies.
+ */
+public class TableRules {
+    private static final long SECOND = 1_000_000_000L;
+    /** A request with this many keys takes a tenth of a second on a busy server. */
+    private static final int LARGEST_BATCH = 500;
+
+    private final Lease lease;
+
+    public TableRules(Lease lease) {
+        this.lease = lease;
+    }
+
+    public final Lease lease() {
+        return lease;
+    }
+
+    /** Rule 1: a run whose insert was not confirmed is given up, since that insert may still be executed. */
+    boolean mayInsertAgain() {
+        return false;
+    }
+
+    /** Rule 2: the lease begins when the heartbeat was sent. Nobody knows when the server executed it. */
+    Moment trustedFrom(Moment sent, Moment received) {
+        return sent;
+    }
+
+    /** Rule 2: only one changed row confirms a heartbeat. */
+    boolean isConfirmed(long rows) {
+        return rows == 1;
+    }
+
+    /** Rule 3: a node deletes the row of a run once all the children of that run are down. */
+    boolean mayLeave(int holds) {
+        return holds == 0;
+    }
+
+    /** Rule 4: a token is greater than all earlier ones, also than those that a failover has lost. */
+    long nextToken(long seen, long clockMillis) {
+        return Math.max(seen + 1, clockMillis);
+    }
+
+    /** Rule 6: only a run whose beat stands still may be dead. */
+    boolean standsStill(long before, long beat) {
+        return before == beat;
+    }
+
+    /** Rule 6: a beat is watched from the receipt of the reply that first showed it. */
+    long watchedFrom(Moment sent, Moment received) {
+        return received.at();
+    }
+
+    /**
+     * Rule 6: how long a beat has to stand still, by the lease of the run that it belongs to. 1.25 leases are enough for
+     * clock rates within 10 %.
+     */
+    public long deadAfter(long itsLease) {
+        return itsLease / 4 * 5;
+    }
+
+    /** Rule 8: whether a run may take keys at once. */
+    boolean isSettled(Server server) {
+        return server.excludesEarlierCopy()
+                || (!server.incarnationMayReturn() && server.settled().equals(server.incarnation()));
+    }
+
+    /** Rule 8: how long a run waits otherwise, from the receipt of the reply to its first heartbeat. */
+    long firstWait(Server server) {
+        return deadAfter(server.longestLease());
+    }
+
+    /** Rule 10: a node whose rows have vanished or gone back waits in full, whatever the table says about earlier waits. */
+    boolean waitsAfterLostRows() {
+        return true;
+    }
+
+    // Times that safety does not rest on.
+
+    /** From one poll to the next: a tenth of the lease, at most a second. */
+    final long poll() {
+        return Math.min(SECOND, lease.nanos() / 10);
+    }
+
+    /** Keys in one request. A short lease has a short reply limit, so it needs small batches. */
+    final int batch() {
+        return (int) Math.max(10, Math.min(LARGEST_BATCH, lease.length().toMillis() / 10));
+    }
+
+    /** How long a request may take. There is time for a slow log-in unless a lease or a close depends on the reply. */
+    final long replyLimit(boolean isUrgent) {
+        return isUrgent ? lease.replyLimit() : Math.max(lease.replyLimit(), 10 * SECOND);
+    }
+
+    /** The pause after so many requests without a reply. */
+    final long pause(int failures) {
+        return failures <= 1 ? 0 : Math.min(poll(), (SECOND / 40) << Math.min(failures, 10));
+    }
+
+    /** The pause after so many refusals: from half a poll to a lease. */
+    final long backoff(int failures) {
+        return Math.min(lease.nanos(), (poll() / 4) << Math.min(failures, 16));
+    }
+}

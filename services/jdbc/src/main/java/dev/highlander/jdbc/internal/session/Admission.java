@@ -1,0 +1,180 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.jdbc.internal.connection.PublicUrl;
+import dev.highlander.jdbc.internal.protocol.Server;
+import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.lock.Condition.Problem;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks that a server and its tables can keep keys, and creates the tables where nobody has. */
+final class Admission {
+    private static final long MILLI = 1_000_000L;
+    /** A SQL state, after which the tables are created. */
+    private static final String TABLE_UNUSABLE = "42000";
+
+    private final Connection connection;
+    private final Statements statements;
+    private final Dialect dialect;
+    private final Identity identity;
+    private final String url;
+    private boolean mayBeReplica;
+
+    /** Refuses a server on which no key is safe. */
+    Admission(Connection connection, Statements statements, Identity identity) throws SQLException, RefusedException {
+        this.connection = connection;
+        this.statements = statements;
+        this.dialect = statements.dialect();
+        this.identity = identity;
+        this.url = String.valueOf(connection.getMetaData().getURL());
+        if (dialect == Dialect.HSQLDB && !MemoryDatabases.isInMemory(url)) {
+            throw new RefusedException(Problems.onDisk());
+        }
+        if (url.equals("jdbc:h2:mem:")) {
+            throw new RefusedException(Problems.unnamedMemory());
+        }
+        isolate();
+        for (String statement : dialect.atEachConnection()) {
+            statements.tryToExecute(statement);
+        }
+        checkIncarnation();
+        checkRole();
+    }
+
+    /**
+     * MySQL's default locks the rows that a take only looks at. Where it logs statements it allows no other level, and that
+     * is as safe. Other databases have the right default, and behind a pooler the level would stay with the next client.
+     */
+    private void isolate() throws SQLException {
+        if (dialect == Dialect.MYSQL || dialect == Dialect.MARIADB) {
+            Sql logsStatements = Sql.of("select @@log_bin = 1 and @@binlog_format = 'STATEMENT'");
+            if (statements.tryToQuery(logsStatements, row -> row.getLong(1)).contains(0L)) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            }
+        }
+    }
+
+    /** Rule 7 needs a name that changes with each start of the server. */
+    private void checkIncarnation() throws SQLException, RefusedException {
+        String why = "it answers with null";
+        try {
+            Sql read = Sql.of("select " + dialect.incarnation() + dialect.fromNoTable());
+            if (statements.query(read, row -> row.getString(1) != null).contains(true)) {
+                return;
+            }
+        } catch (SQLException e) {
+            if (!Errors.isRefused(e)) {
+                throw e;
+            }
+            why = Problems.text(e);
+        }
+        throw new RefusedException(Problems.noIdentity(dialect, why));
+    }
+
+    /** A replica may accept writes, which its primary never sees. */
+    private void checkRole() throws SQLException, RefusedException {
+        List<String> roles = new ArrayList<>();
+        for (String query : dialect.roles()) {
+            roles.addAll(statements.tryToQuery(Sql.of(query), row -> row.getString(1)));
+        }
+        if (roles.contains(Dialect.READ_ONLY) || roles.contains(Dialect.REPLICA)) {
+            throw new RefusedException(Problems.replica(PublicUrl.of(url), roles.contains(Dialect.REPLICA)));
+        }
+        mayBeReplica = roles.contains(Dialect.REPLICA_OR_SOURCE);
+    }
+
+    Optional<Problem> warning() {
+        return mayBeReplica ? Optional.of(Problems.mayBeReplica(PublicUrl.of(url))) : Optional.empty();
+    }
+
+    /** Finds a revoked privilege or a demoted server before a key is needed. */
+    void checkAgain() throws SQLException, RefusedException {
+        checkRole();
+        probe();
+    }
+
+    private void probe() throws SQLException {
+        for (String probe : TableSql.PROBES) {
+            long unused = statements.update(Sql.of(probe));
+        }
+    }
+
+    Server look() throws SQLException, RefusedException {
+        Server server;
+        try {
+            server = readServer();
+        } catch (SQLException e) {
+            if (!Errors.isRefused(e)) {
+                throw e;
+            }
+            server = createTables(e);
+        }
+        if (identity.lease().nanos() > server.longestLease()) {
+            throw new RefusedException(Problems.leaseTooLong(
+                    identity.lease().length(), Duration.ofNanos(server.longestLease()), identity.schema()));
+        }
+        probe();
+        return server;
+    }
+
+    /** The last statement makes the tables usable. Another node may have begun in another schema before it. */
+    private Server createTables(SQLException why) throws SQLException, RefusedException {
+        List<String> schema = dialect.schema(identity.lease().length().toMillis());
+        for (int i = 0; i < schema.size(); i++) {
+            if (i == 0 || i == schema.size() - 1) {
+                refuseSecondSet();
+            }
+            statements.tryToExecute(schema.get(i));
+        }
+        try {
+            return readServer();
+        } catch (SQLException e) {
+            if (!Errors.isRefused(e)) {
+                throw e;
+            }
+            throw new RefusedException(Problems.noTables(dialect.database(), identity.schema(), why));
+        }
+    }
+
+    private void refuseSecondSet() throws SQLException, RefusedException {
+        if (identity.schema() == null && dialect.hasSchemas()) {
+            Set<String> others = statements.schemasWithTables();
+            others.remove(String.valueOf(connection.getSchema()));
+            if (!others.isEmpty()) {
+                throw new RefusedException(Problems.tablesElsewhere(others));
+            }
+        }
+    }
+
+    private Server readServer() throws SQLException {
+        boolean mayReturn = incarnationMayReturn();
+        List<Server> rows = statements.query(Sql.of(new TableSql(dialect).look()), row -> {
+            String incarnation = row.getString(3);
+            return new Server(
+                    incarnation,
+                    row.getString(1),
+                    row.getLong(2) * MILLI,
+                    mayReturn,
+                    MemoryDatabases.isInMemory(url)
+                            && MemoryDatabases.excludesEarlierCopy(identity.owner(), url, incarnation));
+        });
+        if (rows.isEmpty()) {
+            throw new SQLException("highlander_server is empty", TABLE_UNUSABLE);
+        }
+        return rows.get(0);
+    }
+
+    /** Unknown counts as replicated. */
+    private boolean incarnationMayReturn() throws SQLException {
+        return !dialect.replication().isEmpty()
+                && !identity.notReplicated()
+                && !statements
+                        .tryToQuery(Sql.of(dialect.replication()), row -> row.getLong(1))
+                        .contains(0L);
+    }
+}

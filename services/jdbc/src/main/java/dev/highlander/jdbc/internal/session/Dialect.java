@@ -1,0 +1,286 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.lock.Messages;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+
+/** The differences between the databases. */
+public enum Dialect {
+    /**
+     * The start of the server names it: a promoted standby has another one, and so has a server with a restored disk. But the
+     * crash of one backend keeps it, and loses the last asynchronous commits. So this also has its own transaction committed
+     * synchronously.
+     */
+    POSTGRES(
+            "postgresql",
+            "PostgreSQL",
+            "(select to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYYMMDDHH24MISSUS')"
+                    + " from set_config('synchronous_commit', 'on', true))") {
+        /** A physical standby refuses each write. The target of logical replication does not. */
+        @Override
+        List<String> roles() {
+            return List.of("select 'REPLICA' from pg_subscription s join pg_subscription_rel r on r.srsubid = s.oid"
+                    + " join pg_class c on c.oid = r.srrelid where s.subenabled and c.relname = 'highlander_key'");
+        }
+    },
+
+    MYSQL(
+            "mysql",
+            "MySQL",
+            "(select concat(@@server_uuid, '/', unix_timestamp() - variable_value)"
+                    + " from performance_schema.global_status where variable_name = 'Uptime')") {
+        @Override
+        String replication() {
+            return "select @@log_bin + (select count(*) from performance_schema.replication_connection_status)";
+        }
+
+        @Override
+        List<String> roles() {
+            return List.of(
+                    "select case when @@read_only then 'READ_ONLY' end",
+                    "select case when @@log_bin and (service_state <> 'ON' or exists (select 1"
+                            + " from information_schema.processlist where command like 'Binlog Dump%'))"
+                            + " then 'REPLICA_OR_SOURCE' else 'REPLICA' end"
+                            + " from performance_schema.replication_connection_status"
+                            + " where service_state <> 'OFF' and channel_name not like 'group_replication%'");
+        }
+    },
+
+    MARIADB(
+            "mariadb",
+            "MariaDB",
+            "(select concat(@@server_id, '/', @@hostname, '/', unix_timestamp() - variable_value)"
+                    + " from information_schema.global_status where variable_name = 'UPTIME')") {
+        @Override
+        String replication() {
+            return "select @@log_bin + (select sum(variable_value) from information_schema.global_status"
+                    + " where variable_name in ('SLAVES_RUNNING', 'SLAVES_CONNECTED'))";
+        }
+
+        @Override
+        List<String> roles() {
+            return List.of("select case when running > 0 and (not @@log_bin or (connected = 1 and served = 0))"
+                    + " then 'REPLICA' when @@read_only not in ('0', 'OFF') then 'READ_ONLY'"
+                    + " when running > 0 then 'REPLICA_OR_SOURCE' end from (select"
+                    + " sum(variable_name = 'SLAVES_RUNNING' and variable_value <> '0') running,"
+                    + " sum(variable_name = 'SLAVE_RUNNING' and variable_value = 'ON') connected,"
+                    + " sum(variable_name = 'SLAVES_CONNECTED' and variable_value <> '0') served"
+                    + " from information_schema.global_status) s");
+        }
+    },
+
+    /** {@code tempdb} is created at each start. */
+    SQL_SERVER(
+            "sqlserver",
+            "Microsoft SQL Server",
+            "(select concat(@@servername, '/', convert(varchar(30), create_date, 126))"
+                    + " from sys.databases where name = 'tempdb')") {
+        @Override
+        String replication() {
+            return "select count(replica_id) from sys.databases where database_id = db_id()";
+        }
+    },
+
+    ORACLE(
+            "oracle",
+            "Oracle",
+            "(select d.resetlogs_change# || '/' || d.activation# || '/'"
+                    + " || (select to_char(min(startup_time), 'YYYYMMDDHH24MISS') from gv$instance) from v$database d)") {
+        /** A snapshot standby accepts writes. */
+        @Override
+        List<String> roles() {
+            return List.of("select 'REPLICA' from v$database where database_role <> 'PRIMARY'");
+        }
+    },
+
+    /** H2 may lose commits when its process dies, and a temporary table is gone whenever the database was closed. */
+    H2("h2", "H2", "(select here from highlander_here)") {
+        @Override
+        List<String> atEachConnection() {
+            return List.of(
+                    "create global temporary table if not exists highlander_here"
+                            + " (id integer not null primary key, here varchar(36) not null)",
+                    "insert into highlander_here values (1, cast(random_uuid() as varchar(36)))");
+        }
+    },
+
+    /** Only in memory: there an ordinary table is as good as the name of a server, since both are gone together. */
+    HSQLDB("hsqldb", "HSQL Database Engine", "(select here from highlander_here)") {
+        @Override
+        List<String> atEachConnection() {
+            return List.of(
+                    "create table if not exists highlander_here"
+                            + " (id integer not null primary key, here varchar(36) not null)",
+                    "insert into highlander_here values (1, cast(uuid() as varchar(36)))");
+        }
+    };
+
+    static final String READ_ONLY = "READ_ONLY";
+    static final String REPLICA = "REPLICA";
+    /** It has a source, but may be the active one of two servers that replicate each other. */
+    static final String REPLICA_OR_SOURCE = "REPLICA_OR_SOURCE";
+
+    private final String database;
+    private final String product;
+    private final String incarnation;
+
+    /**
+     * {@code database} is its name in JDBC URLs, {@code product} the one that its driver gives it, and {@code incarnation} an
+     * expression that names the present one of its server.
+     */
+    Dialect(String database, String product, String incarnation) {
+        this.database = database;
+        this.product = product;
+        this.incarnation = incarnation;
+    }
+
+    final String database() {
+        return database;
+    }
+
+    final String incarnation() {
+        return incarnation;
+    }
+
+    /**
+     * A query for a number that is 0 where the server neither replicates nor is replicated; empty where the name of a server
+     * never comes back.
+     */
+    String replication() {
+        return "";
+    }
+
+    /** Queries that return {@link #READ_ONLY}, {@link #REPLICA} or {@link #REPLICA_OR_SOURCE} where that is true. */
+    List<String> roles() {
+        return List.of();
+    }
+
+    /** Statements that make {@link #incarnation} work. Another node may have executed them already. */
+    List<String> atEachConnection() {
+        return List.of();
+    }
+
+    /** Statements that limit each wait of the session for a lock. Postgres and Oracle get a limit with each statement. */
+    final List<String> limits(long millis) {
+        return switch (this) {
+            case MYSQL, MARIADB ->
+                List.of("set session innodb_lock_wait_timeout = " + seconds(millis) + ", lock_wait_timeout = "
+                        + seconds(millis));
+            case SQL_SERVER, H2 -> List.of("set lock_timeout " + millis);
+            case POSTGRES, ORACLE, HSQLDB -> List.of();
+        };
+    }
+
+    /** For limits in whole seconds, where 0 would mean none. */
+    static int seconds(long millis) {
+        return (int) Math.max(1, millis / 1000);
+    }
+
+    /** The rows of an insert, each with the same values. */
+    final String rows(String values, int count) {
+        return this == ORACLE
+                ? String.join(" union all ", Collections.nCopies(count, "select " + values + " from dual"))
+                : "values " + String.join(", ", Collections.nCopies(count, "(" + values + ")"));
+    }
+
+    /** The end of a query that reads no table. */
+    final String fromNoTable() {
+        return this == ORACLE ? " from dual" : this == HSQLDB ? " from (values (0))" : "";
+    }
+
+    /** Whether one URL can lead to several sets of tables. In MySQL a schema is a database, which the URL names. */
+    public final boolean hasSchemas() {
+        return this != MYSQL && this != MARIADB;
+    }
+
+    /** Whether Highlander's own tests run on this database. */
+    final boolean isTested() {
+        return this != ORACLE && this != SQL_SERVER;
+    }
+
+    final String product() {
+        return product;
+    }
+
+    /**
+     * The dialect of the server behind a connection. A proxy may greet as MySQL whatever is behind it, so the server is asked.
+     *
+     * @throws RefusedException if Highlander does not know it
+     */
+    static Dialect of(Connection connection) throws SQLException, RefusedException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        String name = product;
+        if (product.equals(MYSQL.product)) {
+            try (Statement statement = connection.createStatement();
+                    ResultSet version = statement.executeQuery("select @@version")) {
+                name = version.next() && version.getString(1).contains(MARIADB.product) ? MARIADB.product : product;
+            }
+        }
+        for (Dialect each : values()) {
+            if (name.startsWith(each.product)) {
+                return each;
+            }
+        }
+        throw new RefusedException(Problems.unknownDatabase(product, names()));
+    }
+
+    /** Finds a dialect by the name that {@link #database} gives, or by another common one. */
+    public static Dialect named(String name) {
+        String plain = name.toLowerCase(Locale.ROOT).replaceAll("[ _-]", "");
+        for (Dialect each : values()) {
+            if (each.database.equals(plain) || (each == POSTGRES && plain.equals("postgres"))) {
+                return each;
+            }
+        }
+        throw new IllegalArgumentException(
+                "There is no schema for the database \"" + name + "\". Use one of " + String.join(", ", names()) + ".");
+    }
+
+    public static List<String> names() {
+        return Arrays.stream(values()).map(Dialect::database).toList();
+    }
+
+    /** The tables, each statement without its semicolon. {@code longestLease} is in milliseconds. */
+    public final List<String> schema(long longestLease) {
+        String text = this == ORACLE ? "varchar2" : "varchar";
+        String number = this == ORACLE ? "number(19)" : "bigint";
+        String end = this == MYSQL || this == MARIADB ? ") engine=InnoDB" : ")";
+        List<String> all = new ArrayList<>();
+        all.add("create table highlander_node (\n"
+                + "  run_id " + text + "(36) not null primary key,\n"
+                + "  beat " + number + " not null,\n"
+                + "  freed " + number + " not null,\n"
+                + "  lease_ms " + number + " not null,\n"
+                + "  name " + text + "(200) not null\n" + end);
+        all.add("create table highlander_key (\n"
+                + "  key_id " + text + "(64) not null primary key,\n"
+                + "  holder " + text + "(36) not null,\n"
+                + "  token " + number + " not null,\n"
+                + "  name " + text + "(1000) not null\n" + end);
+        all.add("create index highlander_key_holder on highlander_key (holder)");
+        all.add("create table highlander_server (\n"
+                + "  id integer not null primary key,\n"
+                + "  settled " + text + "(200) not null,\n"
+                + "  longest_lease_ms " + number + " not null\n" + end);
+        all.add("create table highlander_message (\n"
+                + "  sender " + text + "(36) not null,\n"
+                + "  number_sent " + number + " not null,\n"
+                + "  namespace_id " + text + "(64) not null,\n"
+                + "  text_sent " + text + "(" + Messages.MAX_LENGTH + ") not null,\n"
+                + "  primary key (sender, number_sent)\n" + end);
+        all.add("create table highlander_note (\n"
+                + "  namespace_id " + text + "(64) not null,\n"
+                + "  note_id " + text + "(36) not null,\n"
+                + "  text_kept " + text + "(" + Messages.MAX_LENGTH + ") not null,\n"
+                + "  primary key (namespace_id, note_id)\n" + end);
+        all.add("insert into highlander_server (id, settled, longest_lease_ms) values (1, '-', " + longestLease + ")");
+        return all;
+    }
+}

@@ -1,0 +1,82 @@
+package dev.highlander.jdbc.internal.session;
+
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientConnectionException;
+import java.util.Arrays;
+import java.util.Set;
+
+/**
+ * Sorts the errors of all drivers by their meaning. The vendor's number decides first, because SQL Server gives nearly every
+ * error the state {@code S0001}, and MySQL gives {@code 42000} to many.
+ */
+public final class Errors {
+    /** The meaning of an error, with the SQL states and the vendors' numbers that have it. */
+    enum Meaning {
+        /** Numbers of SQL Server, and of Oracle. */
+        AUTHENTICATION(Set.of("28"), Set.of(18452, 18456, 18486, 18487, 18488, 1017, 28000, 28001)),
+        /** Numbers of MySQL, of SQL Server, and of Oracle. */
+        TOO_MANY_CONNECTIONS(Set.of("53300"), Set.of(1040, 1203, 1226, 10928, 10929, 17809, 12516, 12519, 12520)),
+        /** Numbers of MySQL, and of SQL Server. */
+        NO_DATABASE(Set.of("3D"), Set.of(1044, 1049, 4060)),
+        /** Numbers of MySQL, of SQL Server, of Oracle, and of H2. */
+        READ_ONLY(Set.of("25006"), Set.of(1290, 1836, 3906, 16000, 90097)),
+        /** The server has ended a wait for a lock. Numbers of SQL Server, of Oracle, and of H2. */
+        LOCKED(Set.of("55P03"), Set.of(1222, 54, 1013, 50200)),
+        /** A deadlock or a lost race. Numbers of Oracle, and of H2. */
+        UNDONE(Set.of("40"), Set.of(60, 8177, 90131)),
+        DUPLICATE(Set.of("23"), Set.of()),
+        /** Numbers of Azure SQL. */
+        UNREACHABLE(Set.of("08", "57P"), Set.of(4221, 40197, 40501, 40613, 49918, 49919, 49920)),
+        /** A privilege, a table or a function is missing. Numbers of MySQL, of SQL Server, and of H2. */
+        REFUSED(
+                Set.of("42", "3F", "0A"),
+                Set.of(1193, 195, 207, 208, 229, 230, 262, 297, 300, 1088, 1913, 2714, 2760, 90022, 90079, 90096)),
+        OTHER(Set.of(), Set.of());
+
+        @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+        private final Set<String> states;
+
+        @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+        private final Set<Integer> numbers;
+
+        Meaning(Set<String> states, Set<Integer> numbers) {
+            this.states = states;
+            this.numbers = numbers;
+        }
+    }
+
+    /** A lock timeout in MySQL, and a deadlock in SQL Server. Both drivers give it the state of a deadlock. */
+    private static final int LOCK_WAIT = 1205;
+
+    private Errors() {}
+
+    static Meaning meaningOf(SQLException e) {
+        if (e.getErrorCode() == LOCK_WAIT) {
+            return Meaning.LOCKED;
+        }
+        String state = e.getSQLState() == null ? "08" : e.getSQLState();
+        return Arrays.stream(Meaning.values())
+                .filter(meaning -> meaning.numbers.contains(e.getErrorCode()))
+                .findFirst()
+                .or(() -> Arrays.stream(Meaning.values())
+                        .filter(meaning -> meaning.states.stream().anyMatch(state::startsWith))
+                        .findFirst())
+                .orElse(isAboutTheConnection(e) ? Meaning.UNREACHABLE : Meaning.OTHER);
+    }
+
+    private static boolean isAboutTheConnection(SQLException e) {
+        return e instanceof SQLNonTransientConnectionException
+                || e instanceof SQLTransientConnectionException
+                || e instanceof SQLRecoverableException;
+    }
+
+    public static boolean isRefused(SQLException e) {
+        return meaningOf(e) == Meaning.REFUSED;
+    }
+
+    static boolean isDuplicate(SQLException e) {
+        return meaningOf(e) == Meaning.DUPLICATE;
+    }
+}

@@ -1,0 +1,289 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.jdbc.internal.connection.Connector;
+import dev.highlander.jdbc.internal.connection.LogIns;
+import dev.highlander.jdbc.internal.protocol.Action;
+import dev.highlander.jdbc.internal.protocol.Event;
+import dev.highlander.jdbc.internal.protocol.Reply;
+import dev.highlander.jdbc.internal.protocol.Request;
+import dev.highlander.jdbc.internal.protocol.TableProtocol;
+import dev.highlander.jdbc.internal.protocol.TableRules;
+import dev.highlander.lock.Check;
+import dev.highlander.lock.Claim;
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Listeners;
+import dev.highlander.spi.Claimants;
+import dev.highlander.spi.Closing;
+import dev.highlander.spi.Conditions;
+import dev.highlander.spi.MessageBoard;
+import dev.highlander.spi.Moment;
+import dev.highlander.spi.NoteBoard;
+import dev.highlander.spi.Trust;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link TableProtocol}. One thread brings it events and carries out its actions. Another one tells claimants,
+ * and each connection has its own.
+ */
+public final class JdbcSession {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.jdbc");
+
+    // For those who use the locks.
+    public final Conditions conditions = new Conditions(Condition.connecting());
+    public final Listeners<Check> checks = new Listeners<>();
+    public final MessageBoard messages = new MessageBoard(text -> on(new Event.Say(text)));
+    public final NoteBoard notes = new NoteBoard(this::keep, () -> on(new Event.Recall()));
+
+    private final TableRules rules;
+    private final Time time;
+    private final Connector connector;
+    private final Identity identity;
+    private final LogIns logIns;
+    private final TableProtocol protocol;
+    private final Agenda work;
+    private final Agenda telling;
+    private final Claimants claimants;
+    /** Take the replies to questions, by the numbers of these. */
+    private final Map<Long, Consumer<Reply>> questions = new HashMap<>();
+
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    private @Nullable TableLink link;
+    /** The trust in all holds of the latest run. */
+    private @Nullable Trust trust;
+
+    private String run = "";
+    /** The longest lease that the tables allow, in nanoseconds; this node's own until they are read. */
+    private volatile long longestLease;
+
+    private @Nullable Problem firstWait;
+    /** The latest problem, until a heartbeat is confirmed while no other request fails. */
+    private @Nullable Problem problem;
+    /** A problem that needs a person although keys are taken. */
+    private @Nullable Problem warning;
+
+    private boolean hasReplied;
+
+    private Agenda.@Nullable Timer timer;
+    private long lastQuestion;
+    private boolean ended;
+
+    public JdbcSession(TableRules rules, Time time, Connector connector, Identity identity) {
+        this.rules = rules;
+        this.longestLease = rules.lease().nanos();
+        this.time = time;
+        this.connector = connector;
+        this.identity = identity;
+        this.logIns = new LogIns(time, connector, identity.name());
+        this.protocol = new TableProtocol(rules, () -> UUID.randomUUID().toString());
+        this.work = time.agenda("highlander-jdbc " + identity.name());
+        this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
+        this.claimants = new Claimants(
+                work, telling, claim -> handle(new Event.Withdraw(claim)), hold -> handle(new Event.Release(hold)));
+        on(new Event.Tick());
+    }
+
+    // From any thread.
+
+    public Claim claim(Key key, String id, Claimant claimant) {
+        return claimants.claim(key, claimant, claim -> handle(new Event.Claim(claim, id, key.toString())));
+    }
+
+    public CompletableFuture<Optional<Holder>> holder(String id) {
+        return ask(number -> new Request.Ask(number, id), reply -> ((Reply.Held) reply).holder());
+    }
+
+    private CompletableFuture<Boolean> keep(String id, String text) {
+        return ask(number -> new Request.Keep(number, id, text), reply -> ((Reply.Rows) reply).count() > 0);
+    }
+
+    private <T> CompletableFuture<T> ask(LongFunction<Request.Question> question, Function<Reply, T> read) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        var unused = finished.thenRun(() -> refuse(answer, "These locks are closed."));
+        work.execute(() -> {
+            questions.put(++lastQuestion, reply -> {
+                if (reply instanceof Reply.None) {
+                    refuse(answer, String.valueOf(problem));
+                } else {
+                    answer.complete(read.apply(reply));
+                }
+            });
+            handle(new Event.Ask(question.apply(lastQuestion)));
+        });
+        return answer;
+    }
+
+    private static void refuse(CompletableFuture<?> answer, String why) {
+        answer.completeExceptionally(new IllegalStateException(why));
+    }
+
+    /** Withdraws every claim. The node leaves when its last hold is released. Waits for that, unless a claimant calls this. */
+    public void close() {
+        CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
+        claimants.close(() -> handle(new Event.Close()), unreleased::complete);
+        if (!work.isCurrent() && !telling.isCurrent()) {
+            Closing.await(finished, unreleased, rules.lease());
+        }
+    }
+
+    public long longestLease() {
+        return longestLease;
+    }
+
+    private void on(Event event) {
+        work.execute(() -> handle(event));
+    }
+
+    // On the thread that works.
+
+    private void handle(Event event) {
+        if (ended) {
+            return;
+        }
+        for (Action action : protocol.on(event, Moment.now(time))) {
+            carryOut(action);
+        }
+        conditions.become(present(), telling::execute);
+        if (timer != null) {
+            timer.cancel();
+        }
+        if (protocol.isFinished()) {
+            end();
+            return;
+        }
+        long wakeAt = protocol.wakeAt();
+        if (wakeAt != Long.MAX_VALUE) {
+            timer = work.at(wakeAt, () -> handle(new Event.Tick()));
+        }
+    }
+
+    private void carryOut(Action action) {
+        if (action instanceof Action.Send send) {
+            if (link == null || link.isOver()) {
+                link = new TableLink(time, logIns, connector, identity);
+            }
+            link.send(
+                    send.request(),
+                    result -> work.execute(() -> handle(new Event.Replied(send.number(), read(result)))));
+        } else if (action instanceof Action.Disconnect silence) {
+            trouble(Problems.noReply(connector.where(), Duration.ofNanos(silence.limit())));
+            disconnect();
+        } else if (action instanceof Action.Stray) {
+            trouble(Problems.readsElsewhere(connector.where()));
+        } else if (action instanceof Action.Trust trusted) {
+            trust(trusted);
+        } else if (action instanceof Action.Grant grant) {
+            if (trust != null) {
+                claimants.granted(grant.claim(), grant.hold(), grant.token(), trust, time.nanos());
+            }
+        } else if (action instanceof Action.Lose lose) {
+            claimants.lost(lose.hold(), lose.why());
+        } else if (action instanceof Action.Wait wait) {
+            firstWait = Problems.firstWait(
+                    Duration.ofNanos(wait.until() - time.nanos()), wait.server(), wait.rowsAreLost());
+            LOG.log(Level.INFO, "{0}", firstWait);
+        } else if (action instanceof Action.Answer answer) {
+            Consumer<Reply> question = questions.remove(answer.question());
+            if (question != null) {
+                telling.execute(() -> question.accept(answer.reply()));
+            }
+        } else if (action instanceof Action.Recalled all) {
+            telling.execute(() -> notes.read(all.texts()));
+        } else if (action instanceof Action.Told told) {
+            telling.execute(() -> messages.arrived(told.text()));
+        }
+    }
+
+    /** Notes the problems in a result, and returns the reply for the protocol. */
+    private Reply read(TableLink.Result result) {
+        if (result instanceof TableLink.Failed failed) {
+            trouble(failed.problem());
+            return Problems.isOutage(failed.problem()) ? new Reply.None() : new Reply.Refused();
+        }
+        TableLink.Done done = (TableLink.Done) result;
+        if (!hasReplied && !done.dialect().isTested()) {
+            LOG.log(Level.WARNING, "{0}", Problems.untested(done.dialect()));
+        }
+        hasReplied = true;
+        if (done.warning() != null && !done.warning().equals(warning)) {
+            LOG.log(Level.WARNING, "{0}", done.warning());
+        }
+        warning = done.warning();
+        if (done.reply() instanceof Reply.Looked looked) {
+            longestLease = looked.server().longestLease();
+        }
+        return done.reply();
+    }
+
+    private void trust(Action.Trust trusted) {
+        problem = protocol.hasSetbacks() ? problem : null;
+        long now = time.nanos();
+        OptionalLong left = OptionalLong.empty();
+        if (trust != null && run.equals(trusted.run())) {
+            left = claimants.holdAny() ? OptionalLong.of(trust.deadBy() - now) : left;
+            trust.extend(trusted.from());
+        } else {
+            run = trusted.run();
+            trust = new Trust(trusted.from(), rules.lease(), time);
+        }
+        Check check = new Check(now - trusted.from().at(), left);
+        telling.execute(() -> checks.tell(check));
+    }
+
+    private void trouble(Problem next) {
+        if (problem == null || !problem.code().equals(next.code())) {
+            LOG.log(Level.WARNING, "{0}", next);
+        }
+        problem = next;
+    }
+
+    private Condition present() {
+        if (protocol.isReady()) {
+            firstWait = null;
+            return new Condition(Condition.Phase.READY, Optional.ofNullable(warning));
+        }
+        Problem present = problem == null ? firstWait : problem;
+        if (present == null) {
+            return Condition.connecting();
+        }
+        return Problems.isTemporary(present) ? Condition.connecting(present) : Condition.refused(present);
+    }
+
+    private void disconnect() {
+        if (link != null) {
+            link.abort();
+            link = null;
+        }
+    }
+
+    private void end() {
+        ended = true;
+        disconnect();
+        logIns.close();
+        MemoryDatabases.forget(identity.owner());
+        conditions.become(Condition.closed(), telling::execute);
+        telling.execute(() -> {
+            finished.complete(null);
+            telling.close();
+            work.close();
+        });
+    }
+}

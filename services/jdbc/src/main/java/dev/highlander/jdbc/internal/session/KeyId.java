@@ -1,0 +1,32 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Namespace;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/** The name of a key in the table. Databases compare texts by rules of their own, but not hexadecimal digits. */
+public final class KeyId {
+    private static final Key TEXTS = Key.of("highlander messages");
+
+    private KeyId() {}
+
+    /** Stands for the namespace in the tables of messages and notes. */
+    public static String of(Namespace namespace) {
+        return of(TEXTS, namespace);
+    }
+
+    /** SHA-256 over the namespace, a zero byte and the key. Numbers are in no namespace. */
+    public static String of(Key key, Namespace namespace) {
+        Key normal = key.normal();
+        String text = (normal instanceof Key.Named ? namespace.name() : "") + '\0' + normal;
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("This Java runtime has no SHA-256, which every one must have.", e);
+        }
+    }
+}

@@ -1,0 +1,271 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.jdbc.internal.protocol.Server;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.time.DurationText;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What can stand in the way of a node, and what to do about it. */
+public final class Problems {
+    /** These problems pass by themselves. After any other one, the node counts as refused. */
+    private static final Set<String> TEMPORARY = Set.of(
+            "UNREACHABLE", "NO_REPLY", "FIRST_WAIT", "LOCKED", "TOO_MANY_CONNECTIONS", "NO_DATABASE", "DATABASE_ERROR");
+    /** After these problems a node tries again soon, since the next attempt may reach a server that is back. */
+    private static final Set<String> OUTAGES = Set.of("UNREACHABLE", "NO_REPLY", "READ_ONLY", "DATABASE_ERROR");
+
+    private static final String GRANTS = "select, insert, update and delete on Highlander's five tables";
+    private static final String PRINTER = "\"highlander schema --database NAME\"";
+    private static final String RETRIES = " This node tries again by itself.";
+    private static final String SCHEMA_SETTING =
+            "schema(...) in Java, highlander.jdbc.schema in Spring Boot, or --jdbc-schema";
+
+    private Problems() {}
+
+    static boolean isTemporary(Problem problem) {
+        return TEMPORARY.contains(problem.code());
+    }
+
+    static boolean isOutage(Problem problem) {
+        return OUTAGES.contains(problem.code());
+    }
+
+    static boolean isLocked(Problem problem) {
+        return problem.code().equals("LOCKED");
+    }
+
+    /** Drivers and pools also throw unchecked exceptions, often around a {@link SQLException}. */
+    public static Problem of(Throwable thrown, String where) {
+        Throwable e =
+                thrown instanceof SQLException || !(thrown.getCause() instanceof SQLException cause) ? thrown : cause;
+        String database = "The database at " + where;
+        String said = ": " + text(e) + ".";
+        return switch (e instanceof SQLException sql ? Errors.meaningOf(sql) : Errors.Meaning.OTHER) {
+            case AUTHENTICATION ->
+                new Problem(
+                        "AUTHENTICATION",
+                        database + " refuses the log-in" + said,
+                        "Correct the user and the password of this node's JDBC settings.");
+            case TOO_MANY_CONNECTIONS ->
+                new Problem(
+                        "TOO_MANY_CONNECTIONS",
+                        database + " has reached a limit" + said,
+                        "Raise that limit, or make the pools smaller." + RETRIES);
+            case NO_DATABASE ->
+                new Problem(
+                        "NO_DATABASE",
+                        "The server at " + where + " can't open that database" + said,
+                        "Correct its name in the URL, create it, or grant this user access." + RETRIES);
+            case READ_ONLY ->
+                new Problem("READ_ONLY", database + " is read-only" + said, "Connect to the primary server.");
+            case LOCKED ->
+                new Problem(
+                        "LOCKED",
+                        "Another transaction locks rows or tables of Highlander at " + where + said,
+                        "Commit or end that transaction, or find out why commits stall." + RETRIES);
+            case REFUSED ->
+                new Problem(
+                        "STATEMENT_REFUSED",
+                        database + " refuses a statement" + said,
+                        "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
+            case UNREACHABLE ->
+                new Problem(
+                        "UNREACHABLE", database + " is unreachable" + said, "Start it, or correct the URL." + RETRIES);
+            case UNDONE, DUPLICATE, OTHER ->
+                new Problem(
+                        "DATABASE_ERROR",
+                        database + " or its driver reports an error" + said,
+                        "Look for the cause in the log of the database." + RETRIES);
+        };
+    }
+
+    static Problem replica(String where, boolean isReplica) {
+        return new Problem(
+                "READ_ONLY",
+                "The database at " + where + (isReplica ? " is a replica of another server." : " is read-only."),
+                "Connect to the primary server.");
+    }
+
+    static Problem mayBeReplica(String where) {
+        return new Problem(
+                "MAY_BE_REPLICA",
+                "The database at " + where
+                        + " replicates another server. It is accepted, because it may be the active one of"
+                        + " a pair.",
+                "Make sure that all nodes connect to this one server, or two copies will run.");
+    }
+
+    static Problem noIdentity(Dialect dialect, String why) {
+        return new Problem(
+                "NO_IDENTITY",
+                "This " + dialect.product()
+                        + " server does not tell when it was started, so a failover would go unnoticed: " + why + ".",
+                switch (dialect) {
+                    case ORACLE -> "Grant this user select on sys.v_$database and sys.gv_$instance.";
+                    case H2, HSQLDB -> "Let this user create the table highlander_here, or read it.";
+                    default ->
+                        "Keep keys elsewhere. Azure SQL Database, TiDB, CockroachDB and other servers that only speak its"
+                                + " protocol are not supported.";
+                });
+    }
+
+    static Problem tablesElsewhere(Set<String> schemas) {
+        return new Problem(
+                "TABLES_ELSEWHERE",
+                "Highlander's tables are in the schema " + String.join(", ", schemas)
+                        + ", which this node does not use or"
+                        + " may not read. With a second set of tables, two copies could run.",
+                "Name that schema with " + SCHEMA_SETTING + ", and grant this user usage on it and " + GRANTS
+                        + ". For an application that is apart on purpose, name a schema of its own.");
+    }
+
+    static Problem severalSets(Set<String> schemas) {
+        return new Problem(
+                "TWO_AUTHORITIES",
+                "The schemas " + String.join(", ", schemas)
+                        + " each have Highlander's tables. Nodes that use different ones" + " can run a key twice.",
+                "Name the schema of this application on all its nodes, with " + SCHEMA_SETTING + ".");
+    }
+
+    static Problem heldInSchema(String key, String schema) {
+        return new Problem(
+                "HELD_ELSEWHERE",
+                "This node does not take the key " + key + ", because a node holds it in the tables of the schema "
+                        + schema + ".",
+                "Name the schema of this application on all its nodes, with " + SCHEMA_SETTING + ".");
+    }
+
+    static Problem heldByAdvisoryLock(String key) {
+        return new Problem(
+                "HELD_ELSEWHERE",
+                "This node does not take the key " + key
+                        + ", because a session holds its advisory lock, as PostgresLocks do.",
+                "Use either PostgresLocks or JdbcLocks on all nodes. A mix of both can run a key twice.");
+    }
+
+    static Problem hintsUnreadable(String table) {
+        return new Problem(
+                "TABLES_UNREADABLE",
+                "This node can't read the table " + table + ", so it misses addresses, moves, drains or pauses.",
+                "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
+    }
+
+    static Problem untested(Dialect dialect) {
+        return new Problem(
+                "UNTESTED",
+                "Highlander is not tested on " + dialect.product() + ".",
+                "Run LocksContract on your server, as the guide to testing shows, and try a failover before you rely on it.");
+    }
+
+    static Problem readsElsewhere(String where) {
+        return new Problem(
+                "READS_ELSEWHERE",
+                "This node does not find again what it has written through " + where
+                        + ", probably because reads reach another server than writes.",
+                "Connect to the primary server, not through a proxy that sends reads to replicas.");
+    }
+
+    public static Problem noReply(String where, Duration limit) {
+        return new Problem(
+                "NO_REPLY",
+                "The database at " + where + " sent no reply within " + DurationText.of(limit) + ".",
+                "Look for locks, load and network faults there." + RETRIES);
+    }
+
+    static Problem noSchema(String schema) {
+        return new Problem(
+                "NO_SCHEMA",
+                "The schema " + schema + " does not exist, or this user may not see it.",
+                "Create it, or correct its name in " + SCHEMA_SETTING + ". Upper and lower case differ.");
+    }
+
+    static Problem noTables(String database, @Nullable String schema, SQLException e) {
+        return new Problem(
+                "TABLES_MISSING",
+                "The tables of Highlander can't be read, and this user can't create them: " + text(e) + ".",
+                "If they exist, grant this user usage on their schema, and " + GRANTS
+                        + ". Otherwise execute the SQL that"
+                        + " \"highlander schema --database " + database + "\" prints, or JdbcSchema.sql(\"" + database
+                        + "\") returns" + (schema == null ? "." : ", in the schema " + schema + "."));
+    }
+
+    /** A program that only looks does not try again. */
+    public static Problem ofVisitor(Problem problem) {
+        return new Problem(problem.code(), problem.what(), problem.remedy().replace(RETRIES, ""));
+    }
+
+    /** For somebody who only looks. {@code schemas} are those that have the tables. */
+    public static Problem unreadable(SQLException e, String where, Set<String> schemas) {
+        return new Problem(
+                "TABLES_UNREADABLE",
+                "The tables of Highlander at " + where + " can't be read: " + text(e) + ".",
+                schemas.isEmpty()
+                        ? "The first node creates them. If they are there, grant this user select on them."
+                        : "They are in the schema " + String.join(", ", schemas)
+                                + ". Name it with --jdbc-schema, and grant"
+                                + " this user usage on it and select on the tables.");
+    }
+
+    static Problem unknownDatabase(String product, List<String> known) {
+        return new Problem(
+                "UNKNOWN_DATABASE",
+                "Highlander can't keep locks in the database " + product + ".",
+                "Use one of " + String.join(", ", known) + ".");
+    }
+
+    static Problem onDisk() {
+        return new Problem(
+                "HSQLDB_ON_DISK",
+                "HSQLDB loses its last commits in a crash, and nothing shows that afterwards.",
+                "Use a jdbc:hsqldb:mem: database for tests, and another database where several processes share keys.");
+    }
+
+    static Problem unnamedMemory() {
+        return new Problem(
+                "PRIVATE_DATABASE",
+                "Each connection to an in-memory database without a name has a database of its own.",
+                "Give it a name, such as jdbc:h2:mem:app.");
+    }
+
+    static Problem leaseTooLong(Duration lease, Duration longest, @Nullable String schema) {
+        return new Problem(
+                "LEASE_TOO_LONG",
+                "This node's lease of " + DurationText.of(lease) + " is longer than the tables allow, which is "
+                        + DurationText.of(longest) + ".",
+                "Execute \"update " + (schema == null ? "" : schema + ".") + "highlander_server set longest_lease_ms = "
+                        + lease.toMillis() + "\" while all nodes are stopped, or give this node a shorter lease.");
+    }
+
+    static Problem firstWait(Duration wait, Server server, boolean rowsAreLost) {
+        String what = "This node takes no key for " + DurationText.of(wait) + ", because ";
+        if (rowsAreLost) {
+            return new Problem(
+                    "FIRST_WAIT",
+                    what + "its rows were deleted or restored from a dump, and a copy from before may still run.",
+                    "Stop all nodes before you restore or change Highlander's tables.");
+        }
+        if (server.incarnationMayReturn()) {
+            return new Problem(
+                    "FIRST_WAIT",
+                    what + "the server may be replicated, and a failover may have lost what others hold.",
+                    "If the server has no replicas, say notReplicated() to the builder, or --not-replicated on the"
+                            + " command line.");
+        }
+        return new Problem(
+                "FIRST_WAIT",
+                what + "the server was started or replaced, and a copy from before may still run.",
+                "There is nothing to do: this happens once after each start of the server.");
+    }
+
+    static String text(Throwable e) {
+        String message = e instanceof SQLException && e.getMessage() != null
+                ? e.getMessage().strip()
+                : e.toString();
+        // MariaDB's driver names the connection, so each attempt would look like a new problem.
+        String line = message.lines().findFirst().orElse("").replaceFirst("^\\(conn=-?\\d+\\) ", "");
+        return line.endsWith(".") ? line.substring(0, line.length() - 1) : line;
+    }
+}

@@ -1,0 +1,234 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.lock.Lease;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes statements on one connection so that nothing stays behind on the server (rule 9). Each statement commits by itself,
+ * and the server ends its wait for a lock.
+ */
+public final class Statements {
+    private static final long MILLI = 1_000_000L;
+    private static final Pattern TABLE = Pattern.compile("\\b(from|into|update|join|table|exists|on) (?=highlander_)");
+
+    private final Connection connection;
+    private final Dialect dialect;
+    private final Lease lease;
+    /** The quoted schema and a dot, or empty where the connection decides. */
+    private final String prefix;
+
+    public interface RowReader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    private interface ResultReader<T> {
+        T read(Statement executed) throws SQLException;
+    }
+
+    private Statements(Connection connection, Dialect dialect, Lease lease, String prefix) {
+        this.connection = connection;
+        this.dialect = dialect;
+        this.lease = lease;
+        this.prefix = prefix;
+    }
+
+    /** Prepares a connection that was just opened. Without a schema, the connection decides where the tables are. */
+    public static Statements on(Connection connection, Lease lease, @Nullable String schema)
+            throws SQLException, RefusedException {
+        connection.setAutoCommit(true);
+        limitSilence(connection, lease);
+        Statements statements = new Statements(connection, Dialect.of(connection), lease, "");
+        for (String each : statements.dialect.limits(statements.lockWaitMillis())) {
+            statements.tryToExecute(each);
+        }
+        if (schema == null) {
+            return statements;
+        }
+        String stored = statements.asStored(schema);
+        if (!statements.exists(stored)) {
+            throw new RefusedException(Problems.noSchema(schema));
+        }
+        return statements.in(stored);
+    }
+
+    /** The reply limit is kept by whoever closes the connection. This one ends the thread if that fails. */
+    private static void limitSilence(Connection connection, Lease lease) throws SQLException {
+        long limit = 2 * Math.max(lease.replyLimit(), 10_000 * MILLI);
+        try {
+            connection.setNetworkTimeout(Runnable::run, (int) Math.min(Integer.MAX_VALUE, limit / MILLI));
+        } catch (SQLFeatureNotSupportedException e) {
+            // A database in this process is never silent.
+        }
+    }
+
+    /** Well below the reply limit, so that the server gives up first and the connection stays. */
+    private long lockWaitMillis() {
+        return lease.margin() / MILLI;
+    }
+
+    public Dialect dialect() {
+        return dialect;
+    }
+
+    /** The same for the tables of a schema, named as the catalog has it. */
+    Statements in(String schema) throws SQLException {
+        String quote = connection.getMetaData().getIdentifierQuoteString();
+        return new Statements(connection, dialect, lease, quote + schema.replace(quote, quote + quote) + quote + ".");
+    }
+
+    /** Oracle and H2 store a plain name in capitals. */
+    private String asStored(String name) throws SQLException {
+        return name.matches("[a-z_][a-z0-9_]*") && connection.getMetaData().storesUpperCaseIdentifiers()
+                ? name.toUpperCase(Locale.ROOT)
+                : name;
+    }
+
+    /** The drivers of MySQL and MariaDB list a schema as a catalog, unless they are told otherwise. */
+    private boolean exists(String schema) throws SQLException {
+        DatabaseMetaData catalog = connection.getMetaData();
+        return lists(catalog.getSchemas(), schema) || (!dialect.hasSchemas() && lists(catalog.getCatalogs(), schema));
+    }
+
+    private static boolean lists(ResultSet names, String name) throws SQLException {
+        try (names) {
+            while (names.next()) {
+                if (name.equals(names.getString(1))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** The schemas of this database that have Highlander's tables, as far as this user may see them. */
+    public Set<String> schemasWithTables() throws SQLException {
+        Set<String> schemas = new TreeSet<>();
+        DatabaseMetaData catalog = connection.getMetaData();
+        String name = asStored("highlander_server");
+        try (ResultSet table = catalog.getTables(connection.getCatalog(), null, name, new String[] {"TABLE"})) {
+            while (table.next()) {
+                String schema = table.getString("TABLE_SCHEM");
+                if (schema != null && name.equals(table.getString("TABLE_NAME"))) {
+                    schemas.add(schema);
+                }
+            }
+        }
+        return schemas;
+    }
+
+    /** Returns the number of changed rows. */
+    long update(Sql sql) throws SQLException {
+        return execute(sql, Statement::getUpdateCount);
+    }
+
+    public <T> List<T> query(Sql sql, RowReader<T> reader) throws SQLException {
+        return execute(sql, executed -> {
+            List<T> rows = new ArrayList<>();
+            try (ResultSet row = executed.getResultSet()) {
+                while (row.next()) {
+                    rows.add(reader.read(row));
+                }
+            }
+            return rows;
+        });
+    }
+
+    /** The rows by their first column. */
+    public <T> Map<String, T> queryMap(Sql sql, RowReader<T> value) throws SQLException {
+        Map<String, T> rows = new TreeMap<>();
+        query(sql, row -> Map.entry(row.getString(1), value.read(row)))
+                .forEach(row -> rows.put(row.getKey(), row.getValue()));
+        return rows;
+    }
+
+    /** Has no rows if this user may not run the query, or this server does not know a name in it. */
+    <T> List<T> tryToQuery(Sql sql, RowReader<T> reader) throws SQLException {
+        try {
+            return query(sql, reader);
+        } catch (SQLException e) {
+            if (!Errors.isRefused(e)) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    /** Executes a statement that may be refused, or that another node may have executed already. */
+    void tryToExecute(String statement) throws SQLException {
+        try {
+            boolean unused = execute(Sql.of(statement), executed -> true);
+        } catch (SQLException e) {
+            if (!Errors.isRefused(e) && !Errors.isDuplicate(e)) {
+                throw e;
+            }
+        }
+    }
+
+    private <T> T execute(Sql sql, ResultReader<T> result) throws SQLException {
+        if (dialect == Dialect.POSTGRES) {
+            return executeOnPostgres(sql, result);
+        }
+        try (PreparedStatement statement = connection.prepareStatement(qualified(sql.text()))) {
+            for (int i = 0; i < sql.values().size(); i++) {
+                if (sql.values().get(i) instanceof Long number) {
+                    statement.setLong(i + 1, number);
+                } else {
+                    statement.setString(i + 1, sql.values().get(i).toString());
+                }
+            }
+            if (dialect == Dialect.ORACLE) { // it has no limit for a session
+                statement.setQueryTimeout(Dialect.seconds(lease.replyLimit() / MILLI));
+            }
+            statement.execute();
+            return result.read(statement);
+        }
+    }
+
+    /**
+     * Sends the limits with each statement, because a pooler would pass a setting of the session on to other clients. The driver
+     * keeps both in one message only if there are no parameters, so the values become literals.
+     */
+    private <T> T executeOnPostgres(Sql sql, ResultReader<T> result) throws SQLException {
+        StringBuilder text = new StringBuilder("select set_config('lock_timeout', '" + lockWaitMillis() + "', true),"
+                + " set_config('statement_timeout', '" + lease.length().toMillis() + "', true); ");
+        String[] parts = sql.text().split("\\?", -1);
+        for (int i = 0; i < parts.length; i++) {
+            text.append(qualified(parts[i]))
+                    .append(i < sql.values().size() ? literal(sql.values().get(i)) : "");
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.execute(text.toString());
+            statement.getMoreResults();
+            return result.read(statement);
+        }
+    }
+
+    /** This form means the same with every setting of {@code standard_conforming_strings}. */
+    private static String literal(Object value) {
+        return value instanceof Long
+                ? value.toString()
+                : "E'" + value.toString().replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+
+    private String qualified(String text) {
+        return prefix.isEmpty() ? text : TABLE.matcher(text).replaceAll("$1 " + Matcher.quoteReplacement(prefix));
+    }
+}

@@ -1,0 +1,101 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.jdbc.internal.connection.Connector;
+import dev.highlander.jdbc.internal.connection.LogIns;
+import dev.highlander.jdbc.internal.protocol.Reply;
+import dev.highlander.jdbc.internal.protocol.Request;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.time.Time;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One connection and the thread that talks on it. Any error but a lock timeout ends both; then the next link is needed. */
+final class TableLink {
+    private final Time time;
+    private final LogIns logIns;
+    private final Connector connector;
+    private final Identity identity;
+    private final CompletableFuture<Connection> connection;
+    private final BlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
+    private final AtomicBoolean over = new AtomicBoolean();
+    private @Nullable Tables tables; // used by the thread of this link alone
+
+    /** The result of a request. */
+    sealed interface Result {}
+
+    /** The database has replied. {@code warning} needs a person all the same. */
+    record Done(Reply reply, Dialect dialect, @Nullable Problem warning) implements Result {}
+
+    record Failed(Problem problem) implements Result {}
+
+    private record Job(Request request, Consumer<Result> result) {}
+
+    TableLink(Time time, LogIns logIns, Connector connector, Identity identity) {
+        this.time = time;
+        this.logIns = logIns;
+        this.connector = connector;
+        this.identity = identity;
+        this.connection = logIns.next();
+        var unused = time.fork("highlander-jdbc-connection " + identity.name(), this::work);
+    }
+
+    boolean isOver() {
+        return over.get();
+    }
+
+    /** {@code result} is called on the thread of this link. */
+    void send(Request request, Consumer<Result> result) {
+        jobs.add(new Job(request, result));
+    }
+
+    /** Closes the connection whatever it does at the moment, and returns at once. */
+    void abort() {
+        if (!over.getAndSet(true)) {
+            connection.cancel(false);
+            var unused = connection.thenAccept(logIns::abort);
+            jobs.add(new Job(new Request.Look(), result -> {})); // wakes the thread, which then ends
+        }
+    }
+
+    private void work() {
+        try {
+            for (Job job = jobs.take(); !isOver(); job = jobs.take()) {
+                Result result = execute(job.request);
+                if (isOver()) {
+                    return; // the request was given up, and its error says no more than that
+                }
+                if (result instanceof Failed failed && (tables == null || !Problems.isLocked(failed.problem))) {
+                    abort();
+                }
+                job.result.accept(result);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            abort();
+        }
+    }
+
+    private Result execute(Request request) throws InterruptedException {
+        try {
+            if (tables == null) {
+                tables = new Tables(connection.get(), identity, time);
+            }
+            Reply reply = tables.execute(request);
+            return new Done(reply, tables.dialect(), tables.warning().orElse(null));
+        } catch (RefusedException e) {
+            return new Failed(e.problem());
+        } catch (ExecutionException e) {
+            return new Failed(Problems.of(e.getCause() == null ? e : e.getCause(), connector.where()));
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            return new Failed(Problems.of(e, connector.where()));
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.jdbc.internal.protocol.Request;
+import dev.highlander.jdbc.internal.protocol.Request.Tokens;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/**
+ * The statements. Each judges by the table as it is, whatever its sender believes.
+ *
+ * <p>A statement about many keys is one statement, not a batch of JDBC. A batch needs a transaction, whose row locks would
+ * stay if the commit were lost (rule 9).
+ */
+public final class TableSql {
+    static final String ENTER =
+            "insert into highlander_node (run_id, beat, freed, lease_ms, name) values (?, 0, 0, ?, ?)";
+
+    public static final String POLL = "select run_id, beat, freed, lease_ms from highlander_node";
+
+    /** The same, with the number of texts. */
+    static final String POLL_WITH_TEXTS =
+            "select run_id, beat, freed, lease_ms, (select count(*) from highlander_message"
+                    + " where namespace_id = ?) from highlander_node";
+
+    static final String HEAR = "select sender, number_sent, text_sent from highlander_message where namespace_id = ?"
+            + " order by sender, number_sent";
+
+    static final String FORGET = "delete from highlander_message where sender = ? and number_sent <= ?";
+
+    static final String RECALL = "select note_id, text_kept from highlander_note where namespace_id = ?";
+
+    static final String KEEP = "insert into highlander_note (namespace_id, note_id, text_kept) values (?, ?, ?)";
+
+    static final String REPLACE = "update highlander_note set text_kept = ? where namespace_id = ? and note_id = ?";
+
+    static final String REMOVE = "delete from highlander_note where namespace_id = ? and note_id = ?";
+
+    /** Rule 6: only while the beat still stands where it was seen. */
+    static final String FENCE = "delete from highlander_node where run_id = ? and beat = ?";
+
+    static final String LEAVE = "delete from highlander_node where run_id = ?";
+
+    static final String COUNT = "select count(*) from highlander_key where holder = ?";
+
+    static final String READ_OWN = "select key_id, token from highlander_key where holder = ?";
+
+    static final String ASK = "select n.name, k.token from highlander_key k"
+            + " join highlander_node n on n.run_id = k.holder where k.key_id = ?";
+
+    /** The held keys, with their holders. */
+    public static final String DIRECTORY = "select k.key_id, k.name, k.token, n.name, n.run_id, n.lease_ms"
+            + " from highlander_key k join highlander_node n on n.run_id = k.holder order by k.name";
+
+    /** These change no row. They fail if this user can't create, take or free a key. */
+    static final List<String> PROBES = List.of(
+            "insert into highlander_key (key_id, holder, token, name)"
+                    + " select run_id, run_id, beat, name from highlander_node where 1 = 0",
+            "update highlander_key set holder = '-', token = 0 where key_id = '-'",
+            "delete from highlander_node where run_id = '-'");
+
+    private final Dialect dialect;
+    private final String incarnation;
+
+    /** A statement, and the values of its question marks. */
+    public record Sql(String text, List<?> values) {
+        public static Sql of(String text, Object... values) {
+            return new Sql(text, List.of(values));
+        }
+
+        private Sql then(String more, Collection<?> itsValues) {
+            List<Object> all = new ArrayList<>(values);
+            all.addAll(itsValues);
+            return new Sql(text + more, all);
+        }
+
+        private Sql then(Sql more) {
+            return then(more.text, more.values);
+        }
+    }
+
+    TableSql(Dialect dialect) {
+        this.dialect = dialect;
+        this.incarnation = dialect.incarnation();
+    }
+
+    String look() {
+        return "select settled, longest_lease_ms, " + incarnation + " from highlander_server where id = 1";
+    }
+
+    /** Rules 2, 7 and 10. */
+    Sql beat(Request.Beat beat) {
+        return Sql.of(
+                "update highlander_node set beat = beat + 1, freed = ? where run_id = ? and beat >= ? and "
+                        + incarnation + " = ?",
+                beat.freed(),
+                beat.run(),
+                beat.lowestBeat(),
+                beat.incarnation());
+    }
+
+    /** Rules 7 and 8. */
+    String settle() {
+        return "update highlander_server set settled = ? where id = 1 and " + incarnation + " = ?";
+    }
+
+    /** Reads keys. The run is null unless the holder has a row. */
+    static Sql read(Collection<String> keys) {
+        return Sql.of("select key_id, token, k.name, n.run_id from highlander_key k"
+                        + " left join highlander_node n on n.run_id = k.holder where ")
+                .then(among(keys));
+    }
+
+    /** Creates keys. Maps ids to names. */
+    Sql create(Map<String, String> keys) {
+        List<Object> values = new ArrayList<>();
+        keys.forEach((key, name) -> Collections.addAll(values, key, name));
+        return new Sql(
+                "insert into highlander_key (key_id, holder, token, name) " + dialect.rows("?, '-', 0, ?", keys.size()),
+                values);
+    }
+
+    /** Rules 4, 7 and 10. */
+    Sql take(Request.Take take) {
+        return Sql.of("update highlander_key set holder = ?, token = ", take.run())
+                .then(byKey(take.keys(), Tokens::next))
+                .then(withTokens(take.keys(), Tokens::seen))
+                .then(
+                        " and (holder = '-'"
+                                + " or not exists (select 1 from highlander_node n where n.run_id = highlander_key.holder))"
+                                + " and exists (select 1 from highlander_node m where m.run_id = ? and m.beat >= ?)"
+                                + " and " + incarnation + " = ?",
+                        List.of(take.run(), take.lowestBeat(), take.incarnation()));
+    }
+
+    /** Rule 5. */
+    static Sql release(Request.Release release) {
+        return Sql.of("update highlander_key set holder = '-'")
+                .then(withTokens(release.keys(), Long::longValue))
+                .then(" and holder = ?", List.of(release.run()));
+    }
+
+    Sql say(Request.Say say, String namespace) {
+        List<Object> values = new ArrayList<>();
+        say.texts().forEach((number, text) -> Collections.addAll(values, say.sender(), number, namespace, text));
+        return new Sql(
+                "insert into highlander_message (sender, number_sent, namespace_id, text_sent) "
+                        + dialect.rows("?, ?, ?, ?", say.texts().size()),
+                values);
+    }
+
+    private static <T> Sql withTokens(Map<String, T> keys, ToLongFunction<T> token) {
+        return Sql.of(" where ")
+                .then(among(keys.keySet()))
+                .then(Sql.of(" and token = "))
+                .then(byKey(keys, token));
+    }
+
+    private static Sql among(Collection<String> keys) {
+        return new Sql(
+                "key_id in (" + String.join(", ", Collections.nCopies(keys.size(), "?")) + ")", List.copyOf(keys));
+    }
+
+    /** The numbers are part of the text: SQL Server takes 2100 parameters at most, and H2 can't tell their type here. */
+    private static <T> Sql byKey(Map<String, T> keys, ToLongFunction<T> number) {
+        StringBuilder text = new StringBuilder("case key_id");
+        keys.values().forEach(each -> text.append(" when ? then ").append(number.applyAsLong(each)));
+        return new Sql(text + " end", List.copyOf(keys.keySet()));
+    }
+}

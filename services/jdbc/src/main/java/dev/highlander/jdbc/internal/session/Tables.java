@@ -1,0 +1,248 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.jdbc.internal.protocol.Reply;
+import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
+import dev.highlander.jdbc.internal.protocol.Reply.TextRow;
+import dev.highlander.jdbc.internal.protocol.Request;
+import dev.highlander.jdbc.internal.protocol.Request.Tokens;
+import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Holder;
+import dev.highlander.time.Time;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Executes requests on one connection. */
+public final class Tables {
+    private static final long MILLI = 1_000_000L;
+    private static final int LONGEST_NODE = 200;
+    private static final int LONGEST_KEY = 1000;
+
+    private final Statements statements;
+    private final Identity identity;
+    private final TableSql sql;
+    private final Admission admission;
+    private final OtherAuthorities others;
+    /** Stands for the namespace in the tables of texts and notes. */
+    private final String namespace;
+    /** Whether this user may read a table that keys do not depend on, by its name. */
+    private final Map<String, Boolean> readable = new HashMap<>();
+
+    /** A row of {@link TableSql#read}. {@code run} is null unless the holder has a row. */
+    record KeyRow(
+            String key, long token, String name, @Nullable String run) {
+        static KeyRow read(ResultSet row) throws SQLException {
+            return new KeyRow(row.getString(1), row.getLong(2), AsciiText.read(row.getString(3)), row.getString(4));
+        }
+    }
+
+    /** Prepares a connection that was just opened. */
+    Tables(Connection connection, Identity identity, Time time) throws SQLException, RefusedException {
+        this.statements = Statements.on(connection, identity.lease(), identity.schema());
+        this.identity = identity;
+        this.sql = new TableSql(statements.dialect());
+        this.admission = new Admission(connection, statements, identity);
+        this.others = new OtherAuthorities(statements, identity, time);
+        this.namespace = KeyId.of(identity.namespace());
+    }
+
+    Dialect dialect() {
+        return statements.dialect();
+    }
+
+    /** The most important problem that needs a person although requests succeed. */
+    Optional<Problem> warning() {
+        return others.warning()
+                .or(admission::warning)
+                .or(() -> readable.entrySet().stream()
+                        .filter(table -> !table.getValue())
+                        .findFirst()
+                        .map(table -> Problems.hintsUnreadable(table.getKey())));
+    }
+
+    /** Returns the reply to a request: {@link Reply.Undone} if the database has undone it. */
+    public Reply execute(Request request) throws SQLException, RefusedException {
+        try {
+            return reply(request);
+        } catch (SQLException e) {
+            if (Errors.meaningOf(e) == Errors.Meaning.UNDONE) {
+                return new Reply.Undone();
+            }
+            if (Errors.isDuplicate(e) && request instanceof Request.Find) {
+                return new Reply.Undone(); // another node has created one of the rows, which the next attempt finds
+            }
+            if (Errors.isDuplicate(e) && request instanceof Request.Keep) {
+                return new Reply.Rows(1); // another node has written at the same moment, and counts as the later one
+            }
+            if (Errors.isDuplicate(e) && request instanceof Request.Say) {
+                return new Reply.Rows(0); // the first attempt succeeded, and only its reply was lost
+            }
+            throw e;
+        }
+    }
+
+    private Reply reply(Request request) throws SQLException, RefusedException {
+        if (request instanceof Request.Look) {
+            return new Reply.Looked(admission.look());
+        } else if (request instanceof Request.Enter enter) {
+            String name = AsciiText.write(identity.name(), LONGEST_NODE);
+            return rows(Sql.of(
+                    TableSql.ENTER, enter.run(), identity.lease().length().toMillis(), name));
+        } else if (request instanceof Request.Beat beat) {
+            return rows(sql.beat(beat));
+        } else if (request instanceof Request.Poll) {
+            return poll();
+        } else if (request instanceof Request.Fence fence) {
+            return rows(Sql.of(TableSql.FENCE, fence.run(), fence.beat()));
+        } else if (request instanceof Request.Leave leave) {
+            return rows(Sql.of(TableSql.LEAVE, leave.run()));
+        } else if (request instanceof Request.Find find) {
+            return find(find.keys());
+        } else if (request instanceof Request.Take take) {
+            return take(take);
+        } else if (request instanceof Request.Release release) {
+            return rows(TableSql.release(release));
+        } else if (request instanceof Request.Count count) {
+            admission.checkAgain();
+            retryUnreadable();
+            return statements
+                    .query(Sql.of(TableSql.COUNT, count.run()), row -> new Reply.Rows(row.getLong(1)))
+                    .get(0);
+        } else if (request instanceof Request.ReadOwn own) {
+            return new Reply.Keys(statements.queryMap(Sql.of(TableSql.READ_OWN, own.run()), row -> row.getLong(2)));
+        } else if (request instanceof Request.Settle settle) {
+            return rows(Sql.of(sql.settle(), settle.incarnation(), settle.incarnation()));
+        } else if (request instanceof Request.Say say) {
+            return hasTexts() ? rows(sql.say(say, namespace)) : new Reply.Rows(0);
+        } else if (request instanceof Request.Hear) {
+            return new Reply.Texts(statements.query(
+                    Sql.of(TableSql.HEAR, namespace),
+                    row -> new TextRow(row.getString(1), row.getLong(2), row.getString(3))));
+        } else if (request instanceof Request.Forget forget) {
+            return rows(Sql.of(TableSql.FORGET, forget.sender(), forget.upTo()));
+        } else if (request instanceof Request.Keep keep) {
+            return hasNotes() ? keep(keep) : new Reply.Rows(0);
+        } else if (request instanceof Request.Recall) {
+            return new Reply.Notes(hasNotes() ? notes(statements, namespace) : Map.of());
+        } else if (request instanceof Request.Ask ask) {
+            return new Reply.Held(
+                    statements
+                            .query(Sql.of(TableSql.ASK, ask.key()), row -> holder(row.getString(1), row.getLong(2)))
+                            .stream()
+                            .findFirst());
+        }
+        throw new IllegalArgumentException("No statement for " + request + ".");
+    }
+
+    private Reply poll() throws SQLException {
+        if (!hasTexts()) {
+            return new Reply.Nodes(statements.query(Sql.of(TableSql.POLL), Tables::nodeRow), 0);
+        }
+        List<Map.Entry<NodeRow, Long>> rows = statements.query(
+                Sql.of(TableSql.POLL_WITH_TEXTS, namespace), row -> Map.entry(nodeRow(row), row.getLong(5)));
+        return new Reply.Nodes(
+                rows.stream().map(Map.Entry::getKey).toList(),
+                rows.isEmpty() ? 0 : rows.get(0).getValue());
+    }
+
+    static NodeRow nodeRow(ResultSet row) throws SQLException {
+        return new NodeRow(row.getString(1), row.getLong(2), row.getLong(3), row.getLong(4) * MILLI);
+    }
+
+    private boolean hasTexts() throws SQLException {
+        return mayRead("highlander_message");
+    }
+
+    private boolean hasNotes() throws SQLException {
+        return mayRead("highlander_note");
+    }
+
+    private boolean mayRead(String table) throws SQLException {
+        Boolean known = readable.get(table);
+        return known == null ? tryToRead(table) : known;
+    }
+
+    /** The grant may have come. */
+    private void retryUnreadable() throws SQLException {
+        for (Map.Entry<String, Boolean> table : Map.copyOf(readable).entrySet()) {
+            if (!table.getValue()) {
+                tryToRead(table.getKey());
+            }
+        }
+    }
+
+    private boolean tryToRead(String table) throws SQLException {
+        Sql count = Sql.of("select count(*) from " + table + " where namespace_id = ?", namespace);
+        boolean can = !statements.tryToQuery(count, row -> true).isEmpty();
+        readable.put(table, can);
+        return can;
+    }
+
+    public static Map<String, String> notes(Statements statements, String namespace) throws SQLException {
+        return statements.queryMap(Sql.of(TableSql.RECALL, namespace), row -> row.getString(2));
+    }
+
+    private Reply keep(Request.Keep keep) throws SQLException {
+        if (keep.text().isEmpty()) {
+            long unused = statements.update(Sql.of(TableSql.REMOVE, namespace, keep.id()));
+        } else if (statements.update(Sql.of(TableSql.REPLACE, keep.text(), namespace, keep.id())) == 0) {
+            return rows(Sql.of(TableSql.KEEP, namespace, keep.id(), keep.text()));
+        }
+        return new Reply.Rows(1);
+    }
+
+    private Reply find(Map<String, String> names) throws SQLException {
+        Map<String, String> missing = new TreeMap<>(names);
+        Map<String, Long> free = new TreeMap<>();
+        for (KeyRow row : statements.query(TableSql.read(names.keySet()), KeyRow::read)) {
+            missing.remove(row.key);
+            if (row.run == null) {
+                free.put(row.key, row.token);
+            }
+        }
+        if (!missing.isEmpty()) {
+            missing.replaceAll((key, name) -> AsciiText.write(name, LONGEST_KEY));
+            long unused = statements.update(sql.create(missing));
+            missing.keySet().forEach(key -> free.put(key, 0L));
+        }
+        return new Reply.Keys(free);
+    }
+
+    /** The statement only says how many keys it took. Unless that is all or none, the table says which. */
+    private Reply take(Request.Take take) throws SQLException {
+        Map<String, Tokens> keys = new TreeMap<>(take.keys());
+        keys.keySet().removeAll(others.held(take.keys().keySet(), take.run()));
+        long count = keys.isEmpty()
+                ? 0
+                : statements.update(
+                        sql.take(new Request.Take(take.run(), take.incarnation(), take.lowestBeat(), keys)));
+        Map<String, Long> taken = new TreeMap<>();
+        if (count == keys.size()) {
+            keys.forEach((key, tokens) -> taken.put(key, tokens.next()));
+        } else if (count != 0) {
+            for (KeyRow row : statements.query(TableSql.read(keys.keySet()), KeyRow::read)) {
+                Tokens tokens = keys.get(row.key);
+                if (take.run().equals(row.run) && tokens != null && tokens.next() == row.token) {
+                    taken.put(row.key, row.token);
+                }
+            }
+        }
+        return new Reply.Keys(taken);
+    }
+
+    public static Holder holder(String name, long token) {
+        return new Holder(AsciiText.read(name), Optional.empty(), OptionalLong.of(token), Optional.empty());
+    }
+
+    private Reply rows(Sql update) throws SQLException {
+        return new Reply.Rows(statements.update(update));
+    }
+}

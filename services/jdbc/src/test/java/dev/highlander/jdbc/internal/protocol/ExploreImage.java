@@ -1,0 +1,132 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.explore.Image;
+import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
+import dev.highlander.spi.Moment;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The state of a node. A time that is only asked whether it has come is written as the number of steps until then. So is the
+ * end of a lease.
+ *
+ * <p>It also collects the names of runs and beats, so that a name that nothing mentions can be used again.
+ */
+final class ExploreImage extends Image {
+    private final ExploreNode node;
+    private final Map<Object, Integer> holds = new HashMap<>();
+    private final Set<String> names = new HashSet<>();
+
+    private ExploreImage(ExploreNode node) {
+        this.node = node;
+    }
+
+    static byte[] of(ExploreNode node) {
+        ExploreImage image = new ExploreImage(node);
+        image.any(node);
+        return image.bytes();
+    }
+
+    /** The names of runs and beats that something mentions. */
+    static Set<String> namesIn(Object any) {
+        ExploreImage image = new ExploreImage(any instanceof ExploreNode node ? node : null);
+        image.any(any);
+        return Set.copyOf(image.names);
+    }
+
+    static String beat(String run, long beat) {
+        return run + "#" + beat;
+    }
+
+    @Override
+    protected void any(Object value) {
+        if (value instanceof String text && text.startsWith("run-")) {
+            names.add(text);
+        } else if (value instanceof NodeRow row) {
+            names.add(beat(row.run(), row.beat()));
+        } else if (value instanceof Request.Fence fence) {
+            names.add(beat(fence.run(), fence.beat()));
+        }
+        super.any(value);
+    }
+
+    @Override
+    protected void field(String name, Object owner, Object value) {
+        switch (name) {
+            case "ExploreNode.step",
+                    "ExploreNode.rules",
+                    "ExploreNode.mistakes",
+                    "ExploreNode.trust", // written for each child
+                    "ExploreNode.at",
+                    "ExploreNode.leap",
+                    "ExploreNode.flight",
+                    "ExploreNode.clock",
+                    "ExploreNode.nextRun",
+                    "ExploreNode.hungUp",
+                    "ExploreNode.request",
+                    "ExploreNode.started",
+                    "TableProtocol.rules",
+                    "TableProtocol.newRunId",
+                    "TableProtocol.lastRequest",
+                    "TableProtocol.lastHold",
+                    "TableProtocol.actions",
+                    "Flight.number",
+                    "Beats.rules",
+                    "Setbacks.rules",
+                    "Run.lowestBeat",
+                    "Beat.lowestBeat",
+                    "Take.lowestBeat",
+                    "Mailbox.newId",
+                    "State.deleted" -> {}
+            case "TableProtocol.pausedUntil",
+                    "TableProtocol.beatAt",
+                    "TableProtocol.pollAt",
+                    "TableProtocol.lookAt",
+                    "TableProtocol.countAt",
+                    "TableProtocol.readFreeAt",
+                    "Run.takesFrom",
+                    "Flight.limit",
+                    "Contest.leftUntil" -> due((Long) value);
+            // The protocol plans its next event by what the machine had slept at the last one.
+            case "TableProtocol.now" -> write((node.leap() - ((Moment) value).leap()) / node.step());
+            case "Seen.since" -> due((Long) value + node.rules.deadAfter(ExploreNode.LEASE.nanos()));
+            case "Run.trust", "Flight.sent" -> moment((Moment) value);
+            case "TableProtocol.failures" ->
+                write(Math.min((Integer) value, 2)); // the next pause ends at the next step
+            case "Setbacks.byKind" -> setbacks((Map<?, ?>) value);
+            case "Setback.retryAt" -> due((Long) value + ExploreNode.LEASE.nanos()); // it is forgotten then
+            case "Setback.failures" -> write(Math.min((Integer) value, 2));
+            case "TableProtocol.holds" -> any(((Map<?, ?>) value).values());
+            case "Tenure.id", "Child.hold" -> write(holds.computeIfAbsent(value, hold -> holds.size()));
+            case "Child.run" -> {
+                any(value);
+                due(node.deadBy((String) value));
+            }
+            default -> any(value);
+        }
+    }
+
+    private void setbacks(Map<?, ?> byKind) {
+        Map<String, Object> byName = new TreeMap<>();
+        byKind.forEach((kind, setback) -> byName.put(kind.toString(), setback));
+        any(byName);
+    }
+
+    private void due(long at) {
+        long left = at - node.now();
+        write(left <= 0 ? 0 : at == Long.MAX_VALUE ? -1 : (left + node.step() - 1) / node.step());
+    }
+
+    /** The end of the lease that begins then, and whether anything that follows this moment is due. */
+    private void moment(Moment from) {
+        if (from == null) {
+            write(-1);
+            return;
+        }
+        due(from.deadBy(ExploreNode.LEASE.nanos(), node.leap()));
+        write(from.at() == node.now() ? 1 : 0);
+    }
+}

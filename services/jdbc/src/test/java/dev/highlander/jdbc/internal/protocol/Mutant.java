@@ -1,0 +1,200 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.spi.Moment;
+import java.util.EnumSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The protocol without one of its rules: the rule, and the mistake. */
+@SuppressWarnings("ImmutableEnumChecker") // they hold no state
+enum Mutant {
+    RULE_1_INSERTS_AGAIN(4, lease -> new TableRules(lease) {
+        @Override
+        boolean mayInsertAgain() {
+            return true;
+        }
+    }),
+    RULE_2_TRUSTS_FROM_THE_REPLY_ON(179, lease -> new TableRules(lease) {
+        @Override
+        Moment trustedFrom(Moment sent, Moment received) {
+            return received;
+        }
+    }),
+    RULE_2_TAKES_ANY_REPLY_FOR_A_CONFIRMATION(2, lease -> new TableRules(lease) {
+        @Override
+        boolean isConfirmed(long rows) {
+            return true;
+        }
+    }),
+    RULE_3_STARTS_WITHOUT_A_LOOK_AT_THE_LEASE(42, new Mistakes() {
+        @Override
+        boolean startsOnlyWhileTheLeaseLasts() {
+            return false;
+        }
+    }),
+    RULE_3_DOES_NOT_COUNT_WHAT_THE_MACHINE_SLEPT(2, new Mistakes() {
+        @Override
+        boolean countsWhatTheMachineSlept() {
+            return false;
+        }
+    }),
+    RULE_3_DELETES_ITS_ROW_BEFORE_THE_CHILD_IS_DOWN(1, lease -> new TableRules(lease) {
+        @Override
+        boolean mayLeave(int holds) {
+            return true;
+        }
+    }),
+    RULE_4_STARTS_BEFORE_THE_REPLY(1, new Mistakes() {
+        @Override
+        boolean startsAfterTheReply() {
+            return false;
+        }
+    }),
+    RULE_4_TAKES_A_KEY_THAT_IS_HELD(1, new Mistakes() {
+        @Override
+        boolean takesOnlyFreeKeys() {
+            return false;
+        }
+    }),
+    RULE_4_DOES_NOT_COMPARE_THE_TOKEN(8, new Mistakes() {
+        @Override
+        boolean takeComparesTheToken() {
+            return false;
+        }
+    }),
+    RULE_4_ADDS_ONE_TO_THE_TOKEN(1, lease -> new TableRules(lease) {
+        @Override
+        long nextToken(long seen, long clockMillis) {
+            return seen + 1;
+        }
+    }),
+    RULE_5_RELEASES_BEFORE_THE_CHILD_IS_DOWN(1, new Mistakes() {
+        @Override
+        boolean releasesAfterTheChildIsDown() {
+            return false;
+        }
+    }),
+    RULE_5_RUNS_A_TOKEN_AGAIN(1, new Mistakes() {
+        @Override
+        boolean runsNoTokenAgain() {
+            return false;
+        }
+    }),
+    RULE_5_RELEASES_WITHOUT_THE_TOKEN(21, new Mistakes() {
+        @Override
+        boolean releaseComparesTheToken() {
+            return false;
+        }
+    }),
+    RULE_6_WAITS_ONE_LEASE_ONLY(20, lease -> new TableRules(lease) {
+        @Override
+        public long deadAfter(long itsLease) {
+            return itsLease;
+        }
+    }),
+    RULE_6_COUNTS_FROM_THE_SENDING(198, lease -> new TableRules(lease) {
+        @Override
+        long watchedFrom(Moment sent, Moment received) {
+            return sent.at();
+        }
+    }),
+    RULE_6_DOES_NOT_LOOK_AT_THE_BEAT(
+            1,
+            lease -> new TableRules(lease) {
+                @Override
+                boolean standsStill(long before, long beat) {
+                    return true;
+                }
+            },
+            new Mistakes() {
+                @Override
+                boolean fenceComparesTheBeat() {
+                    return false;
+                }
+            }),
+    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(17, new Mistakes() {
+        @Override
+        boolean beatNamesTheServer() {
+            return false;
+        }
+    }),
+    RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS(2116, new Mistakes() {
+        @Override
+        boolean takeNamesTheServer() {
+            return false;
+        }
+    }),
+    RULE_8_DOES_NOT_WAIT(2, lease -> new TableRules(lease) {
+        @Override
+        long firstWait(Server server) {
+            return 0;
+        }
+    }),
+    RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST(53, new Mistakes() {
+        @Override
+        boolean serverHasANewNameAfterEachStart() {
+            return false;
+        }
+    }),
+    RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK(135, new Mistakes() {
+        @Override
+        boolean knowsThatNamesComeBack() {
+            return false;
+        }
+    }),
+    RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP(1, new Mistakes() {
+        @Override
+        boolean statementCommitsByItself() {
+            return false;
+        }
+    }),
+    RULE_9_GIVES_UP_ON_THE_CLIENT_ONLY(4, new Mistakes() {
+        @Override
+        boolean serverEndsAWaitForALock() {
+            return false;
+        }
+    }),
+    RULE_10_TAKES_A_MISSING_ROW_FOR_PROOF(5, lease -> new TableRules(lease) {
+        @Override
+        boolean waitsAfterLostRows() {
+            return false;
+        }
+    }),
+    RULE_10_BEATS_ON_AN_OLDER_ROW(3951, new Mistakes() {
+        @Override
+        boolean beatComparesTheOwnBeat() {
+            return false;
+        }
+    }),
+    RULE_10_TAKES_WITH_AN_OLDER_ROW(977, new Mistakes() {
+        @Override
+        boolean takeComparesTheOwnBeat() {
+            return false;
+        }
+    });
+
+    final long seed;
+    final Mistakes mistakes;
+    final Function<Lease, TableRules> rules;
+
+    /** The exploration has no row locks and no dumps. */
+    static Stream<Mutant> explored() {
+        return EnumSet.range(RULE_1_INSERTS_AGAIN, RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK).stream();
+    }
+
+    /** {@code seed} shows the mistake quickly, as long as the simulation stays as it is. */
+    Mutant(long seed, Mistakes mistakes) {
+        this(seed, TableRules::new, mistakes);
+    }
+
+    Mutant(long seed, Function<Lease, TableRules> rules) {
+        this(seed, rules, new Mistakes());
+    }
+
+    Mutant(long seed, Function<Lease, TableRules> rules, Mistakes mistakes) {
+        this.seed = seed;
+        this.rules = rules;
+        this.mistakes = mistakes;
+    }
+}

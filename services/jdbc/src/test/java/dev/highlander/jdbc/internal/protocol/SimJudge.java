@@ -1,0 +1,64 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Sees all nodes at once: finds two running copies of a key, and tokens that do not rise. */
+final class SimJudge {
+    private final Map<String, Map<Object, String>> running = new HashMap<>();
+    private final Map<String, Long> highestToken = new HashMap<>();
+    private final Map<String, Long> lastStop = new HashMap<>();
+    private final List<String> violations = new ArrayList<>();
+    private final List<String> idle = new ArrayList<>();
+    private int starts;
+
+    /** A child does something from now on: it has started, or its process has resumed. */
+    void runs(Object child, String key, String node) {
+        Map<Object, String> copies = running.computeIfAbsent(key, none -> new HashMap<>());
+        copies.put(child, node);
+        if (copies.size() > 1) {
+            violated("two copies of " + key + " run, on " + copies.values());
+        }
+    }
+
+    void stops(Object child, String key, long now) {
+        lastStop.put(key, now);
+        running.getOrDefault(key, new HashMap<>()).remove(child);
+    }
+
+    void begins(String key, long token) {
+        starts++;
+        Long before = highestToken.put(key, token);
+        if (before != null && before >= token) {
+            violated("the token of " + key + " fell from " + before + " to " + token);
+        }
+    }
+
+    /** Once all faults are over, somebody has to run each key. */
+    void expectRunSince(String key, long time) {
+        if (running.getOrDefault(key, Map.of()).isEmpty() && lastStop.getOrDefault(key, 0L) < time) {
+            idle.add(key);
+        }
+    }
+
+    void violated(String how) {
+        violations.add(how);
+    }
+
+    Optional<String> violation() {
+        return violations.stream().findFirst();
+    }
+
+    /** Keys that nobody runs although all faults are over. */
+    List<String> idle() {
+        return idle;
+    }
+
+    /** How many terms began. */
+    int starts() {
+        return starts;
+    }
+}

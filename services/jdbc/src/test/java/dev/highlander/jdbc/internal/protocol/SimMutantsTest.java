@@ -1,0 +1,31 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Without any one of the rules two copies run, a token falls or a key stays blocked, and the simulation sees it. */
+final class SimMutantsTest {
+    private static final long MOST_SEEDS = 20_000;
+
+    @ParameterizedTest
+    @EnumSource
+    void is_caught(Mutant mutant) {
+        Optional<String> violation = violation(mutant, mutant.seed);
+        long seed = 0;
+        while (violation.isEmpty() && seed < MOST_SEEDS) {
+            violation = violation(mutant, ++seed);
+        }
+        System.out.printf("%s: seed %d, %s%n", mutant, seed == 0 ? mutant.seed : seed, violation.orElse("not caught"));
+        assertThat(violation).as("%s in %s seeds", mutant, seed).isPresent();
+    }
+
+    private static Optional<String> violation(Mutant mutant, long seed) {
+        SimJudge judge = new SimWorld(seed, mutant.mistakes, mutant.rules).run(60);
+        return mutant == Mutant.RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP
+                ? judge.idle().stream().findFirst().map(key -> "nobody runs " + key)
+                : judge.violation();
+    }
+}

@@ -1,0 +1,231 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.lock.Loss;
+import dev.highlander.spi.Moment;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One process with its own clocks: the real protocol, and children that use up all the time that they are allowed. Times
+ * called true are those of the world.
+ */
+final class SimNode {
+    private final SimWorld world;
+    private final String name;
+    private final double rate;
+    private final long wallOffset;
+    private final TableProtocol protocol;
+    private final Map<String, Moment> trust = new HashMap<>();
+    private final Map<Long, Child> children = new HashMap<>();
+    private final List<String> keys;
+    private long slept;
+    private long frozenUntil;
+    private boolean dead;
+    private long timer;
+    private long lastClaim;
+
+    private static final class Child {
+        final long hold;
+        final String key;
+        final String run;
+        final long token;
+        boolean runs;
+        boolean isOver;
+
+        Child(long hold, String key, String run, long token) {
+            this.hold = hold;
+            this.key = key;
+            this.run = run;
+            this.token = token;
+        }
+    }
+
+    SimNode(SimWorld world, String name, double rate, long wallOffset, TableRules rules, List<String> keys) {
+        this.world = world;
+        this.name = name;
+        this.rate = rate;
+        this.wallOffset = wallOffset;
+        this.keys = keys;
+        this.protocol = new TableProtocol(rules, () -> name + "/" + world.nextRun());
+    }
+
+    void start() {
+        for (String key : keys) {
+            on(new Event.Claim(++lastClaim, key, key));
+        }
+    }
+
+    private Moment now() {
+        long at = (long) ((world.now() - slept) * rate);
+        return new Moment(at, slept, (world.now() + wallOffset) / 1000);
+    }
+
+    private long trueTime(long at) {
+        return at == Long.MAX_VALUE ? at : (long) Math.ceil(at / rate) + slept + 1;
+    }
+
+    /** Runs {@code what} now, or when the process does anything again. */
+    private void awake(Runnable what) {
+        if (dead) {
+            return;
+        }
+        if (world.now() < frozenUntil) {
+            world.at(frozenUntil, () -> awake(what));
+        } else {
+            what.run();
+        }
+    }
+
+    /** The process does nothing for a while. If the machine is suspended, its monotonic clock stands still as well. */
+    void freeze(long length, boolean suspended) {
+        if (dead || world.now() < frozenUntil) {
+            return;
+        }
+        frozenUntil = world.now() + length;
+        world.trace(() -> name + (suspended ? " is suspended for " : " is frozen for ") + length / 1_000_000 + " ms");
+        children.values().stream()
+                .filter(child -> child.runs)
+                .forEach(child -> world.judge().stops(child, child.key, world.now()));
+        world.at(frozenUntil, () -> {
+            if (dead) {
+                return;
+            }
+            if (suspended) {
+                slept += length;
+            }
+            watch(); // the watchdog comes first
+            children.values().stream().filter(child -> child.runs).forEach(this::runs);
+        });
+    }
+
+    /** An orderly end: the node leaves once its children are down. */
+    void close() {
+        world.trace(() -> name + " closes");
+        on(new Event.Close());
+        world.at(
+                world.now() + world.term() / 10,
+                () -> awake(() -> List.copyOf(children.values()).forEach(this::stop)));
+    }
+
+    void die() {
+        dead = true;
+        world.trace(() -> name + " dies");
+        children.values().stream()
+                .filter(child -> child.runs)
+                .forEach(child -> world.judge().stops(child, child.key, world.now()));
+    }
+
+    private void on(Event event) {
+        awake(() -> {
+            for (Action action : protocol.on(event, now())) {
+                carryOut(action);
+            }
+            long mine = ++timer;
+            long wake = protocol.wakeAt();
+            if (wake != Long.MAX_VALUE) {
+                world.at(Math.max(world.now() + 1, trueTime(wake)), () -> {
+                    if (mine == timer) {
+                        on(new Event.Tick());
+                    }
+                });
+            }
+        });
+    }
+
+    private void carryOut(Action action) {
+        world.trace(() -> "    " + name + ": " + action);
+        if (action instanceof Action.Send send) {
+            world.send(this, send.request(), reply -> on(new Event.Replied(send.number(), reply)));
+            if (send.request() instanceof Request.Take take && !world.mistakes().startsAfterTheReply()) {
+                take.keys()
+                        .forEach((key, tokens) -> begin(new Child(-1 - tokens.next(), key, take.run(), tokens.next())));
+            }
+        } else if (action instanceof Action.Trust trusted) {
+            trust.put(trusted.run(), trusted.from());
+            children.values().stream().filter(child -> child.runs).forEach(this::runs);
+        } else if (action instanceof Action.Grant grant) {
+            String key = keys.get((int) grant.claim() - 1);
+            Child child = new Child(grant.hold(), key, grant.run(), grant.token());
+            children.put(grant.hold(), child);
+            world.at(world.now() + world.startDelay(), () -> awake(() -> begin(child)));
+        } else if (action instanceof Action.Lose lose && world.chance(0.5)) {
+            Child child = children.get(lose.hold());
+            if (child != null && lose.why() != Loss.DISCONNECTED) {
+                stop(child); // sooner than it has to
+            }
+        }
+    }
+
+    private long deadBy(String run) {
+        Moment from = trust.get(run);
+        long leap = world.mistakes().countsWhatTheMachineSlept() ? slept : from == null ? 0 : from.leap();
+        return from == null ? 0 : from.deadBy(world.lease(), leap);
+    }
+
+    private void begin(Child child) {
+        boolean lasts = now().at() < deadBy(child.run);
+        if (child.isOver || (!lasts && world.mistakes().startsOnlyWhileTheLeaseLasts())) {
+            stop(child);
+            return;
+        }
+        children.put(child.hold, child);
+        child.runs = true;
+        world.trace(() -> name + " starts " + child.key + " with token " + child.token);
+        world.judge().begins(child.key, child.token);
+        runs(child);
+        world.at(world.now() + world.term(), () -> awake(() -> stop(child)));
+    }
+
+    /** From now until its lease ends, or somebody stops it. */
+    private void runs(Child child) {
+        world.judge().runs(child, child.key, name);
+        world.at(trueTime(deadBy(child.run)), () -> awake(this::watch));
+    }
+
+    /** Children are down when their lease ends, and not a moment sooner. */
+    private void watch() {
+        long at = now().at();
+        for (Child child : new ArrayList<>(children.values())) {
+            if (child.runs && at >= deadBy(child.run)) {
+                stop(child);
+            }
+        }
+    }
+
+    private void stop(Child child) {
+        if (child.isOver) {
+            return;
+        }
+        child.isOver = true;
+        if (!world.mistakes().releasesAfterTheChildIsDown()) {
+            on(new Event.Release(child.hold));
+            world.at(world.now() + world.lease() / 4, () -> awake(() -> down(child)));
+            return;
+        }
+        down(child);
+        world.at(world.now() + world.delay(), () -> on(new Event.Release(child.hold)));
+        if (!world.mistakes().runsNoTokenAgain()) {
+            world.at(world.now() + world.lease() / 4, () -> awake(() -> runAgain(child)));
+        }
+    }
+
+    private void runAgain(Child child) {
+        if (now().at() < deadBy(child.run)) {
+            Child again = new Child(-1 - child.hold, child.key, child.run, child.token);
+            children.put(again.hold, again);
+            again.runs = true;
+            runs(again);
+        }
+    }
+
+    private void down(Child child) {
+        if (child.runs) {
+            child.runs = false;
+            world.trace(() -> name + " has stopped " + child.key);
+            world.judge().stops(child, child.key, world.now());
+        }
+        children.remove(child.hold);
+    }
+}

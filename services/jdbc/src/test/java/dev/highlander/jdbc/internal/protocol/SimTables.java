@@ -1,0 +1,211 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
+import dev.highlander.jdbc.internal.protocol.Request.Tokens;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The three tables as far as their statements go, with the history that a failover needs. */
+final class SimTables {
+    static final String NOBODY = "-";
+    private static final int HISTORY = 200;
+
+    private final Mistakes rules;
+    private final boolean returns;
+    private final long longestLease;
+    private final SimJudge judge;
+    private final Deque<State> history = new ArrayDeque<>();
+    private State state = new State(0, Map.of(), Map.of(), NOBODY, Set.of());
+    private int starts = 1;
+
+    record KeyRow(String holder, long token) {}
+
+    /** All rows since a commit, and the runs whose rows were deleted. */
+    record State(
+            long committed,
+            Map<String, NodeRow> nodes,
+            Map<String, KeyRow> keys,
+            String settled,
+            Set<String> deleted) {}
+
+    SimTables(Mistakes rules, boolean returns, long longestLease, SimJudge judge) {
+        this.rules = rules;
+        this.returns = returns;
+        this.longestLease = longestLease;
+        this.judge = judge;
+    }
+
+    /** The server has started so often, and has these rows. */
+    void become(State rows, int times) {
+        state = rows;
+        starts = times;
+    }
+
+    State state() {
+        return state;
+    }
+
+    String incarnation() {
+        return "server-" + (returns ? starts % 2 : rules.serverHasANewNameAfterEachStart() ? starts : 1);
+    }
+
+    /** Another server takes over, or the same one with an old copy of its disk. It lacks the commits of the last while. */
+    void failOver(long now, long lost) {
+        starts++;
+        while (history.size() > 1 && state.committed > now - lost) {
+            state = history.removeLast();
+        }
+    }
+
+    /** Somebody replaces all rows while the server runs. */
+    void restore(State dump) {
+        state = dump;
+    }
+
+    /** The rows of nodes as a statement sees them that begins now and then waits for a lock. */
+    Set<String> runs() {
+        return state.nodes.keySet();
+    }
+
+    Reply execute(Request request, Set<String> runsAtItsBegin, long now) {
+        if (request instanceof Request.Look) {
+            return new Reply.Looked(new Server(
+                    incarnation(), state.settled, longestLease, returns && rules.knowsThatNamesComeBack(), false));
+        } else if (request instanceof Request.Enter enter) {
+            if (state.deleted.contains(enter.run())) {
+                judge.violated("a run that was deleted has its row again");
+            }
+            put(now, new NodeRow(enter.run(), 0, 0, longestLease));
+            return new Reply.Rows(1);
+        } else if (request instanceof Request.Beat beat) {
+            NodeRow row = state.nodes.get(beat.run());
+            if (row == null
+                    || (row.beat() < beat.lowestBeat() && rules.beatComparesTheOwnBeat())
+                    || (rules.beatNamesTheServer() && !beat.incarnation().equals(incarnation()))) {
+                return new Reply.Rows(0);
+            }
+            put(now, new NodeRow(row.run(), row.beat() + 1, beat.freed(), row.lease()));
+            return new Reply.Rows(1);
+        } else if (request instanceof Request.Poll) {
+            return new Reply.Nodes(state.nodes.values().stream().toList(), 0);
+        } else if (request instanceof Request.Fence fence) {
+            NodeRow row = state.nodes.get(fence.run());
+            boolean stands = row != null && (row.beat() == fence.beat() || !rules.fenceComparesTheBeat());
+            return stands ? delete(now, fence.run()) : new Reply.Rows(0);
+        } else if (request instanceof Request.Leave leave) {
+            return delete(now, leave.run());
+        } else if (request instanceof Request.Find find) {
+            return find(now, find);
+        } else if (request instanceof Request.Take take) {
+            return take(now, take, runsAtItsBegin);
+        } else if (request instanceof Request.Release release) {
+            release.keys().forEach((key, token) -> {
+                KeyRow row = state.keys.get(key);
+                if (row != null
+                        && row.holder.equals(release.run())
+                        && (row.token == token || !rules.releaseComparesTheToken())) {
+                    put(now, key, new KeyRow(NOBODY, row.token));
+                }
+            });
+            return new Reply.Rows(1);
+        } else if (request instanceof Request.Count count) {
+            return new Reply.Rows(own(count.run()).size());
+        } else if (request instanceof Request.ReadOwn own) {
+            return new Reply.Keys(own(own.run()));
+        } else if (request instanceof Request.Settle settle) {
+            if (settle.incarnation().equals(incarnation())) {
+                commit(new State(now, state.nodes, state.keys, settle.incarnation(), state.deleted));
+            }
+            return new Reply.Rows(1);
+        }
+        return new Reply.Held(Optional.empty());
+    }
+
+    private Reply find(long now, Request.Find find) {
+        Map<String, Long> free = new TreeMap<>();
+        for (String key : find.keys().keySet()) {
+            if (!state.keys.containsKey(key)) {
+                put(now, key, new KeyRow(NOBODY, 0));
+            }
+            KeyRow row = state.keys.get(key);
+            if (!state.nodes.containsKey(row.holder) || !rules.takesOnlyFreeKeys()) {
+                free.put(key, row.token);
+            }
+        }
+        return new Reply.Keys(free);
+    }
+
+    private Reply take(long now, Request.Take take, Set<String> runsAtItsBegin) {
+        Map<String, Long> taken = new TreeMap<>();
+        NodeRow own = state.nodes.get(take.run());
+        boolean hasGoneBack = own != null && own.beat() < take.lowestBeat() && rules.takeComparesTheOwnBeat();
+        for (Map.Entry<String, Tokens> each : take.keys().entrySet()) {
+            KeyRow row = state.keys.get(each.getKey());
+            if (row != null
+                    && (row.token == each.getValue().seen() || !rules.takeComparesTheToken())
+                    && (!runsAtItsBegin.contains(row.holder) || !rules.takesOnlyFreeKeys())
+                    && runsAtItsBegin.contains(take.run())
+                    && !hasGoneBack
+                    && (take.incarnation().equals(incarnation()) || !rules.takeNamesTheServer())) {
+                put(now, each.getKey(), new KeyRow(take.run(), each.getValue().next()));
+                taken.put(each.getKey(), each.getValue().next());
+            }
+        }
+        if (!taken.isEmpty()) { // then the node reads which keys it has, and sees those of an earlier take too
+            own(take.run()).forEach((key, token) -> {
+                if (take.keys().containsKey(key) && take.keys().get(key).next() == token) {
+                    taken.put(key, token);
+                }
+            });
+        }
+        return new Reply.Keys(taken);
+    }
+
+    private Map<String, Long> own(String run) {
+        Map<String, Long> own = new TreeMap<>();
+        state.keys.forEach((key, row) -> {
+            if (row.holder.equals(run)) {
+                own.put(key, row.token);
+            }
+        });
+        return own;
+    }
+
+    private void put(long now, NodeRow row) {
+        Map<String, NodeRow> nodes = new HashMap<>(state.nodes);
+        nodes.put(row.run(), row);
+        commit(new State(now, nodes, state.keys, state.settled, state.deleted));
+    }
+
+    private void put(long now, String key, KeyRow row) {
+        Map<String, KeyRow> keys = new HashMap<>(state.keys);
+        keys.put(key, row);
+        commit(new State(now, state.nodes, keys, state.settled, state.deleted));
+    }
+
+    private Reply delete(long now, String run) {
+        if (!state.nodes.containsKey(run)) {
+            return new Reply.Rows(0);
+        }
+        Map<String, NodeRow> nodes = new HashMap<>(state.nodes);
+        nodes.remove(run);
+        Set<String> deleted = new HashSet<>(state.deleted);
+        deleted.add(run);
+        commit(new State(now, nodes, state.keys, state.settled, deleted));
+        return new Reply.Rows(1);
+    }
+
+    private void commit(State next) {
+        history.addLast(state);
+        if (history.size() > HISTORY) {
+            history.removeFirst();
+        }
+        state = next;
+    }
+}

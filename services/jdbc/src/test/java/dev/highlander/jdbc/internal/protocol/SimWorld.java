@@ -1,0 +1,287 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import dev.highlander.jdbc.internal.protocol.SimTables.State;
+import dev.highlander.lock.Lease;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Nodes, network and server in one thread and virtual time. One seed decides everything. */
+final class SimWorld {
+    private static final boolean TRACE = Boolean.getBoolean("sim.trace");
+    private static final long MILLI = 1_000_000L;
+    private static final Lease LEASE = Lease.DEFAULT;
+    private static final long L = LEASE.nanos();
+
+    private final Random random;
+    private final Mistakes mistakes;
+    private final Function<Lease, TableRules> rules;
+    private final SimJudge judge = new SimJudge();
+    private final SimTables tables;
+    private final SimRowLocks locks = new SimRowLocks();
+    private final PriorityQueue<Due> queue = new PriorityQueue<>();
+    private final List<SimNode> nodes = new ArrayList<>();
+    private final List<String> keys;
+    private final boolean returns;
+    private final boolean failsOver;
+    /** How much goes wrong in this run: some runs are calm, so that nodes get somewhere. */
+    private final double trouble;
+
+    private long now = 100 * L;
+    private boolean calm;
+    private long lastDue;
+    private int lastRun;
+    private long lastFailover;
+    private Slow slow = Slow.BOTH;
+    private long slowFrom;
+    private long cutFrom;
+    private long cutUntil;
+    /** Whose network is cut; null for all. */
+    private @Nullable SimNode cut;
+
+    private double lossOfRequests;
+
+    private enum Slow {
+        REQUESTS,
+        REPLIES,
+        BOTH
+    }
+
+    private record Due(long at, long order, Runnable what) implements Comparable<Due> {
+        @Override
+        public int compareTo(Due other) {
+            return at != other.at ? Long.compare(at, other.at) : Long.compare(order, other.order);
+        }
+    }
+
+    SimWorld(long seed, Mistakes mistakes, Function<Lease, TableRules> rules) {
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+        this.mistakes = mistakes;
+        this.rules = rules;
+        this.returns = chance(0.2);
+        this.failsOver = returns || chance(0.5);
+        this.trouble = random.nextDouble();
+        this.keys = chance(0.8) ? List.of("a") : List.of("a", "b");
+        this.tables = new SimTables(mistakes, returns, L, judge);
+    }
+
+    /** Lets so many leases pass, or fewer if a rule of all rules is broken. */
+    SimJudge run(int leases) {
+        int count = 2 + random.nextInt(2);
+        for (int i = 0; i < count; i++) {
+            nodes.add(null);
+            begin(i);
+        }
+        fault();
+        passUntil(now + leases * L);
+        calm = true;
+        cutUntil = now;
+        passUntil(now + 8 * L);
+        List<String> expected = keys;
+        if (keys.size() > 1 && chance(0.5)) {
+            trace(() -> "somebody locks the row of the first key for good");
+            locks.lock(Set.of(keys.get(0)), Long.MAX_VALUE);
+            expected = keys.subList(1, keys.size());
+            replaceAllNodes();
+        } else if (chance(0.3)) {
+            restoreADump();
+        }
+        long since = now;
+        passUntil(now + 3 * L);
+        expected.forEach(key -> judge.expectRunSince(key, since));
+        return judge;
+    }
+
+    private void replaceAllNodes() {
+        for (int place = 0; place < nodes.size(); place++) {
+            nodes.get(place).die();
+            begin(place);
+        }
+        passUntil(now + 6 * L);
+    }
+
+    /** The server keeps its name. Each node has sent a heartbeat since the dump, and no new node starts: see rule 10. */
+    private void restoreADump() {
+        State dump = tables.state();
+        boolean isOlderThanAllRuns = chance(0.3);
+        passUntil(now + (long) ((0.3 + 3 * random.nextDouble()) * L));
+        trace(() -> "a dump is restored");
+        tables.restore(isOlderThanAllRuns ? new State(0, Map.of(), dump.keys(), dump.settled(), Set.of()) : dump);
+        passUntil(now + 4 * L);
+    }
+
+    private void passUntil(long end) {
+        while (judge.violation().isEmpty() && now < end) {
+            Due next = queue.remove();
+            now = next.at;
+            next.what.run();
+        }
+    }
+
+    private void begin(int place) {
+        double rate = chance(0.7) ? (place == 0 ? 0.9 : 1.1) : 0.9 + random.nextDouble() * 0.2;
+        long wallOffset = (long) ((random.nextDouble() - 0.5) * L / 2);
+        SimNode node = new SimNode(this, "n" + place, rate, wallOffset, rules.apply(LEASE), keys);
+        nodes.set(place, node);
+        at(now + random.nextInt(2000) * MILLI, node::start);
+    }
+
+    private void fault() {
+        if (calm) {
+            return;
+        }
+        at(now + (long) ((0.2 + 3 * random.nextDouble()) * L / (0.2 + trouble)), this::fault);
+        int place = random.nextInt(nodes.size());
+        SimNode node = nodes.get(place);
+        double which = random.nextDouble();
+        long length = (long) (random.nextDouble() * 3 * L);
+        if (which < 0.25) {
+            node.freeze(length, chance(0.3));
+        } else if (which < 0.3) {
+            node.die();
+            begin(place);
+        } else if (which < 0.4) {
+            node.close();
+            begin(place);
+        } else if (which < 0.45) {
+            List<String> rows = Stream.concat(
+                            keys.stream(), tables.runs().stream().sorted())
+                    .toList();
+            String row = rows.get(random.nextInt(rows.size()));
+            locks.lock(Set.of(row), now + length);
+            trace(() -> "somebody locks the row " + row + " for " + length / MILLI + " ms");
+        } else if (which < 0.72) {
+            slow = Slow.values()[random.nextInt(3)];
+            slowFrom = now;
+            cutFrom = now + (long) (random.nextDouble() * L / 2);
+            cutUntil = cutFrom + length;
+            cut = chance(0.7) ? node : null;
+            lossOfRequests = chance(0.7) ? 1 : 0.7;
+            trace(() -> "the network is slow for " + (cutFrom - now) / MILLI + " ms, then cut for " + length / MILLI
+                    + " ms");
+        } else if (failsOver && now - lastFailover > (returns ? 2 * L : 0)) {
+            lastFailover = now;
+            long lost = chance(0.3) ? 0 : (long) (random.nextDouble() * L);
+            tables.failOver(now, lost);
+            trace(() -> "failover to " + tables.incarnation() + ", without the last " + lost / MILLI + " ms");
+        }
+    }
+
+    void at(long time, Runnable what) {
+        if (time != Long.MAX_VALUE) {
+            queue.add(new Due(Math.max(time, now), ++lastDue, what));
+        }
+    }
+
+    /** Has a request executed, now or much later, and brings its reply, if none of both is lost. */
+    void send(SimNode node, Request request, Consumer<Reply> reply) {
+        boolean isCut = isCut(node);
+        if (isCut && chance(lossOfRequests)) {
+            return;
+        }
+        Consumer<Reply> answer = result -> {
+            trace(() -> tables.incarnation() + ": " + request + " -> " + result);
+            if (!isCut) {
+                at(now + trip(Slow.REPLIES), () -> reply.accept(result));
+            }
+        };
+        at(now + trip(Slow.REQUESTS), () -> {
+            Set<String> runs = tables.runs();
+            boolean isSlow = !calm && chance(0.1 * trouble);
+            at(
+                    now + (isSlow ? (long) (random.nextDouble() * 2 * L) : 0),
+                    () -> execute(node, request, runs, now, answer));
+        });
+    }
+
+    private boolean isCut(SimNode node) {
+        return now >= cutFrom && now < cutUntil && (cut == null || cut == node);
+    }
+
+    /** {@code runs} are those that the statement saw at its begin. It has waited for row locks since {@code since}. */
+    private void execute(SimNode node, Request request, Set<String> runs, long since, Consumer<Reply> answer) {
+        if (locks.blocks(request, now)) {
+            if (now - since > L) {
+                judge.violated("a request that was given up still waits on the server: " + request);
+            } else if (now > since && mistakes.serverEndsAWaitForALock()) {
+                answer.accept(new Reply.Refused());
+            } else {
+                at(now + L / 10, () -> execute(node, request, runs, since, answer));
+            }
+        } else if (mistakes.statementCommitsByItself()
+                || !(request instanceof Request.Take || request instanceof Request.Release)) {
+            answer.accept(tables.execute(request, runs, now));
+        } else {
+            Set<String> rows = SimRowLocks.rowsOf(request);
+            locks.lock(rows, Long.MAX_VALUE);
+            at(now + 2 * delay(), () -> {
+                if (!isCut(node)) { // or the commit never comes
+                    locks.unlock(rows);
+                    answer.accept(tables.execute(request, runs, now));
+                }
+            });
+        }
+    }
+
+    /** One way through the network: quick, slow but still in time, or much too late. */
+    private long trip(Slow direction) {
+        if (now >= slowFrom && now < cutFrom && (slow == direction || slow == Slow.BOTH)) {
+            return (long) (random.nextDouble() * 0.3 * L);
+        }
+        return !calm && chance(0.05 * trouble) ? (long) (random.nextDouble() * 3 * L) : delay();
+    }
+
+    /** Says what happens, where {@code -Dsim.trace=true} asks for it. */
+    void trace(Supplier<String> what) {
+        if (TRACE) {
+            System.out.printf("%9.3f %s%n", (now - 100 * L) / 1e9, what.get());
+        }
+    }
+
+    boolean chance(double of) {
+        return random.nextDouble() < of;
+    }
+
+    /** A moment: a trip over the network, or until a thread runs. */
+    long delay() {
+        return (1 + random.nextInt(20)) * MILLI;
+    }
+
+    /** How long a node takes from the grant to the start of the child. */
+    long startDelay() {
+        return chance(0.1) ? (long) (random.nextDouble() * 1.5 * L) : delay();
+    }
+
+    /** How long a child runs if nobody stops it. */
+    long term() {
+        return (long) (random.nextDouble() * (chance(0.5) ? L : 20 * L));
+    }
+
+    int nextRun() {
+        return ++lastRun;
+    }
+
+    long now() {
+        return now;
+    }
+
+    long lease() {
+        return L;
+    }
+
+    SimJudge judge() {
+        return judge;
+    }
+
+    Mistakes mistakes() {
+        return mistakes;
+    }
+}

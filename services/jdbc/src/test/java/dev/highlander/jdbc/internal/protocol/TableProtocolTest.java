@@ -1,0 +1,309 @@
+package dev.highlander.jdbc.internal.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.jdbc.internal.protocol.SimTables.State;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.spi.Moment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** One node, step by step, on a table that answers at once unless a test says otherwise. */
+final class TableProtocolTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long L = Lease.DEFAULT.nanos();
+    private static final Reply NOTES = new Reply.Notes(Map.of("id", "a note"));
+
+    private final SimTables tables = new SimTables(new Mistakes(), false, L, new SimJudge());
+    private int runs;
+    private final TableProtocol protocol = new TableProtocol(new TableRules(Lease.DEFAULT), () -> "run-" + ++runs);
+    private final List<Action> actions = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
+    private long now = SECOND;
+    /** Requests that get no reply; the first one says that nobody knows what came of it. */
+    private Predicate<Request> lost = request -> false;
+    /** The reply to those requests. A refused one is not executed. */
+    private Reply failure = new Reply.None();
+
+    private void on(Event event) {
+        Action.@Nullable Send send = null;
+        for (Action action : protocol.on(event, new Moment(now, 0, now / 1000))) {
+            actions.add(action);
+            send = action instanceof Action.Send next ? next : send;
+        }
+        if (send != null) {
+            requests.add(send.request());
+            if (failure instanceof Reply.Refused && lost.test(send.request())) {
+                on(new Event.Replied(send.number(), failure));
+                return;
+            }
+            Reply reply = send.request() instanceof Request.Recall
+                    ? NOTES
+                    : tables.execute(send.request(), Set.copyOf(tables.runs()), now);
+            on(new Event.Replied(send.number(), lost.test(send.request()) ? failure : reply));
+        }
+    }
+
+    /** Lets time pass, with a tick whenever one is due. */
+    private void pass(long length) {
+        long end = now + length;
+        while (protocol.wakeAt() <= end) {
+            now = Math.max(now, protocol.wakeAt());
+            on(new Event.Tick());
+        }
+        now = end;
+    }
+
+    private <T extends Action> List<T> all(Class<T> type) {
+        return actions.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    private long count(Class<? extends Request> type) {
+        return requests.stream().filter(type::isInstance).count();
+    }
+
+    private void awaitFirstGrants() {
+        on(new Event.Tick());
+        pass(2 * L); // the first wait is one of them
+    }
+
+    @Test
+    void the_first_node_in_an_empty_database_waits_and_then_gets_its_key() {
+        on(new Event.Claim(1, "a", "a"));
+        long waits = all(Action.Wait.class).get(0).until() - now;
+        assertThat(waits).isEqualTo(L / 4 * 5);
+
+        pass(waits - 1);
+        assertThat(all(Action.Grant.class)).isEmpty();
+
+        pass(SECOND);
+        assertThat(all(Action.Grant.class)).hasSize(1);
+    }
+
+    @Test
+    void all_notes_are_told_before_a_key_is_granted() {
+        on(new Event.Recall());
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+
+        assertThat(actions.stream()
+                        .filter(action -> action instanceof Action.Recalled || action instanceof Action.Grant))
+                .hasSize(2)
+                .first()
+                .isEqualTo(new Action.Recalled(Map.of("id", "a note")));
+    }
+
+    @Test
+    void notes_that_can_not_be_read_keep_nobody_from_a_key() {
+        lost = request -> request instanceof Request.Recall;
+        on(new Event.Recall());
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+
+        assertThat(count(Request.Recall.class)).isGreaterThan(1);
+        assertThat(all(Action.Grant.class)).hasSize(1);
+    }
+
+    @Test
+    void locked_notes_are_waited_for_because_a_key_may_be_paused() {
+        failure = new Reply.Refused();
+        lost = request -> request instanceof Request.Recall;
+        on(new Event.Recall());
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        assertThat(all(Action.Grant.class)).isEmpty();
+        assertThat(protocol.isReady()).isFalse();
+
+        lost = request -> false;
+        pass(L);
+        assertThat(all(Action.Grant.class)).hasSize(1);
+    }
+
+    @Test
+    void a_node_costs_the_same_with_one_key_and_with_thousands() {
+        for (int i = 0; i < 2_000; i++) {
+            on(new Event.Claim(i, "key-" + i, "key"));
+        }
+        awaitFirstGrants();
+        assertThat(all(Action.Grant.class)).hasSize(2_000);
+        assertThat(count(Request.Take.class)).isEqualTo(4);
+        requests.clear();
+
+        pass(10 * L);
+
+        assertThat(requests.size()).isBetween(150, 170); // in 100 seconds
+    }
+
+    @Test
+    void a_missing_reply_to_a_heartbeat_changes_nothing_and_a_lease_without_one_ends_the_run() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        lost = request -> request instanceof Request.Beat;
+
+        pass(L / 2);
+        assertThat(all(Action.Lose.class)).isEmpty();
+
+        pass(L / 2 + SECOND);
+        assertThat(all(Action.Lose.class)).extracting(Action.Lose::why).containsExactly(Loss.EXPIRED);
+        assertThat(count(Request.Leave.class)).as("while the child may run").isZero();
+
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+        pass(SECOND); // after so many failures it pauses
+        assertThat(count(Request.Leave.class)).isEqualTo(1);
+    }
+
+    @Test
+    void a_reply_that_does_not_come_closes_the_connection_and_the_run_goes_on() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        now = protocol.wakeAt();
+        Action.Send silent = (Action.Send)
+                protocol.on(new Event.Tick(), new Moment(now, 0, 0)).get(0);
+        now = protocol.wakeAt();
+
+        on(new Event.Tick());
+        on(new Event.Replied(silent.number(), new Reply.Rows(0))); // much too late
+        pass(3 * L);
+
+        assertThat(all(Action.Disconnect.class)).hasSize(1);
+        assertThat(all(Action.Lose.class)).isEmpty();
+    }
+
+    @Test
+    void a_node_whose_lease_has_run_out_waits_for_a_slow_log_in() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        lost = request -> true;
+        pass(2 * L);
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+        now = protocol.wakeAt();
+        List<Action> first = protocol.on(new Event.Tick(), new Moment(now, 0, 0));
+        assertThat(first).hasOnlyElementsOfType(Action.Send.class).hasSize(1);
+
+        now += 4 * SECOND;
+        assertThat(protocol.on(new Event.Tick(), new Moment(now, 0, 0))).isEmpty();
+
+        now += 6 * SECOND;
+        assertThat(protocol.on(new Event.Tick(), new Moment(now, 0, 0))).startsWith(new Action.Disconnect(10 * SECOND));
+    }
+
+    @Test
+    void a_key_that_was_taken_although_the_reply_was_lost_is_given_back_and_taken_again() {
+        lost = request -> request instanceof Request.Take && count(Request.Take.class) == 1;
+        on(new Event.Claim(1, "a", "a"));
+
+        awaitFirstGrants();
+
+        assertThat(all(Action.Grant.class)).hasSize(1);
+        long first = ((Request.Take) requests.stream()
+                        .filter(Request.Take.class::isInstance)
+                        .findFirst()
+                        .orElseThrow())
+                .keys()
+                .get("a")
+                .next();
+        assertThat(requests).contains(new Request.Release("run-1", Map.of("a", first)));
+        assertThat(all(Action.Grant.class).get(0).token()).isGreaterThan(first);
+    }
+
+    @Test
+    void a_restart_of_the_server_takes_all_keys_and_they_come_back_after_the_wait() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+
+        tables.failOver(now, 0);
+        pass(L / 5);
+        assertThat(all(Action.Lose.class)).extracting(Action.Lose::why).containsExactly(Loss.REVOKED);
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+
+        pass(L);
+        assertThat(all(Action.Grant.class)).hasSize(1);
+        pass(L);
+        assertThat(all(Action.Grant.class)).hasSize(2);
+    }
+
+    @Test
+    void a_node_whose_row_has_vanished_waits_although_the_server_is_the_same() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+
+        tables.restore(new State(0, Map.of(), Map.of(), tables.incarnation(), Set.of()));
+        pass(L / 5);
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+
+        pass(L);
+        assertThat(all(Action.Wait.class)).extracting(Action.Wait::rowsAreLost).containsExactly(false, true);
+        assertThat(all(Action.Grant.class)).hasSize(1);
+        pass(L);
+        assertThat(all(Action.Grant.class)).hasSize(2);
+    }
+
+    @Test
+    void a_node_whose_takes_are_refused_is_not_ready_and_backs_off() {
+        failure = new Reply.Refused();
+        lost = request -> request instanceof Request.Take;
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        pass(2 * L);
+        requests.clear();
+
+        for (int i = 0; i < 100; i++) {
+            pass(SECOND);
+            assertThat(protocol.isReady()).isFalse();
+        }
+        assertThat(count(Request.Take.class)).as("once a lease").isEqualTo(10);
+
+        lost = request -> false;
+        pass(L);
+        assertThat(protocol.isReady()).isTrue();
+    }
+
+    @Test
+    void a_node_that_is_refused_at_its_start_backs_off() {
+        failure = new Reply.Refused();
+        lost = request -> request instanceof Request.Enter;
+        awaitFirstGrants();
+        requests.clear();
+
+        pass(10 * L);
+
+        assertThat(count(Request.Enter.class)).as("once a lease").isEqualTo(10);
+    }
+
+    @Test
+    void questions_without_end_delay_no_heartbeat() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        long end = now + 3 * L;
+        long question = 0;
+        List<Action> next = protocol.on(new Event.Ask(new Request.Ask(++question, "a")), new Moment(now, 0, 0));
+        while (now < end) {
+            assertThat(next).noneMatch(Action.Lose.class::isInstance);
+            Action.Send send = next.stream()
+                    .filter(Action.Send.class::isInstance)
+                    .map(Action.Send.class::cast)
+                    .findFirst()
+                    .orElseThrow();
+            now += SECOND / 10;
+            Reply reply = tables.execute(send.request(), Set.copyOf(tables.runs()), now);
+            List<Action> before = protocol.on(new Event.Ask(new Request.Ask(++question, "a")), new Moment(now, 0, 0));
+            assertThat(before).isEmpty();
+            next = protocol.on(new Event.Replied(send.number(), reply), new Moment(now, 0, 0));
+        }
+    }
+
+    @Test
+    void a_question_fails_while_the_database_is_out_of_reach() {
+        lost = request -> true;
+
+        on(new Event.Ask(new Request.Ask(1, "a")));
+
+        assertThat(all(Action.Answer.class)).containsExactly(new Action.Answer(1, new Reply.None()));
+    }
+}
