@@ -17,7 +17,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <test.forks>2</test.forks>
+    <forkCount>2</forkCount>
 
     <cli.jar>${project.basedir}/../highlander-cli/target/highlander.jar</cli.jar>
     <generated>${project.build.directory}/generated</generated>
@@ -60,6 +60,7 @@
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
+      <version>${snakeyaml-engine.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -14,7 +14,7 @@
   <description>The highlander command: one command, once, across nodes.</description>
 
   <properties>
-    <test.forks>3</test.forks>
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -55,6 +55,7 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+      <version>4.7.7</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -84,6 +85,8 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk-platform-logging</artifactId>
+      <!-- Its last release; it runs with the newer API. -->
+      <version>2.0.18</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -14,7 +14,7 @@
   <description>Singletons, their state machine and supervision, and the interface to lock services.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -35,6 +35,7 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <version>1.5.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -46,6 +46,7 @@
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
+      <version>${snakeyaml-engine.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -14,7 +14,7 @@
   <description>The contract every lock service keeps, with fake locks and manual time for tests.</description>
 
   <properties>
-    <test.forks>3</test.forks>
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>

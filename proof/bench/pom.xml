@@ -4,9 +4,8 @@
 
   <parent>
     <groupId>dev.highlander</groupId>
-    <artifactId>highlander-parent</artifactId>
+    <artifactId>highlander-proof</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>highlander-bench</artifactId>
@@ -15,10 +14,6 @@
   <description>The same faults on other ways to run one of something, beside ours, in one run. Not published.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.source.skip>true</maven.source.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-
     <shedlock.version>7.10.1</shedlock.version>
     <spring-integration.version>7.0.5</spring-integration.version>
     <spring.version>7.0.9</spring.version>
@@ -70,7 +65,6 @@
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-drills</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -193,6 +187,7 @@
   </dependencies>
 
   <build>
+    <finalName>highlander-bench</finalName>
     <plugins>
       <!-- Besides the checks of all modules: what JMH runs is made of its annotations. -->
       <plugin>
@@ -221,7 +216,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <finalName>highlander-bench</finalName>
           <archive>
             <manifest>
               <mainClass>dev.highlander.bench.Main</mainClass>

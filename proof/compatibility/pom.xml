@@ -4,9 +4,8 @@
 
   <parent>
     <groupId>dev.highlander</groupId>
-    <artifactId>highlander-parent</artifactId>
+    <artifactId>highlander-proof</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>highlander-compatibility</artifactId>
@@ -15,10 +14,6 @@
   <description>Checks that this version keeps what earlier versions offer. Not published.</description>
 
   <properties>
-    <maven.install.skip>true</maven.install.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.source.skip>true</maven.source.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Tests read the classes of all modules as files, which the analysis takes for unused dependencies. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
   </properties>

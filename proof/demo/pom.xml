@@ -4,21 +4,14 @@
 
   <parent>
     <groupId>dev.highlander</groupId>
-    <artifactId>highlander-parent</artifactId>
+    <artifactId>highlander-proof</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>highlander-demo</artifactId>
 
   <name>Highlander demo</name>
   <description>An embedded Postgres, several nodes, and faults on show. Not published.</description>
-
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.source.skip>true</maven.source.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-  </properties>
 
   <dependencies>
     <dependency>
@@ -41,7 +34,6 @@
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-drills</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

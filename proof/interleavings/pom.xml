@@ -4,9 +4,8 @@
 
   <parent>
     <groupId>dev.highlander</groupId>
-    <artifactId>highlander-parent</artifactId>
+    <artifactId>highlander-proof</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>highlander-interleavings</artifactId>
@@ -43,7 +42,7 @@
     <dependency>
       <groupId>org.jetbrains.lincheck</groupId>
       <artifactId>lincheck</artifactId>
-      <version>${lincheck.version}</version>
+      <version>3.7</version>
       <scope>test</scope>
       <exclusions>
         <!-- Older than the kotlin-stdlib that it is used with, which has what they had. -->
@@ -70,7 +69,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
+          <argLine>-Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
+            -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
           <systemPropertyVariables>
             <interleavings>${interleavings}</interleavings>
           </systemPropertyVariables>

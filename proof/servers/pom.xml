@@ -4,9 +4,8 @@
 
   <parent>
     <groupId>dev.highlander</groupId>
-    <artifactId>highlander-parent</artifactId>
+    <artifactId>highlander-proof</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>highlander-embedded-postgres</artifactId>
@@ -15,9 +14,7 @@
   <description>A real Postgres server of a chosen major, for tests, the demo and the drills. Not published.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-    <test.forks>2</test.forks>
+    <forkCount>2</forkCount>
 
     <xz.version>1.12</xz.version>
 

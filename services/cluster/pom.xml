@@ -15,7 +15,7 @@
   <description>The nodes themselves as a lock service: no server at all.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -39,6 +39,7 @@
     <dependency>
       <groupId>org.jgroups.kubernetes</groupId>
       <artifactId>jgroups-kubernetes</artifactId>
+      <version>3.0.0.Final</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -15,7 +15,7 @@
   <description>Ordinary tables of a SQL database as a lock service, and a data source whose connections end with a term.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -42,7 +42,7 @@
     <dependency>
       <groupId>org.hsqldb</groupId>
       <artifactId>hsqldb</artifactId>
-      <version>${hsqldb.version}</version>
+      <version>2.7.4</version>
       <scope>test</scope>
     </dependency>
     <dependency>

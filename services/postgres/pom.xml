@@ -15,9 +15,9 @@
   <description>Session advisory locks of Postgres as a lock service.</description>
 
   <properties>
-    <test.forks>3</test.forks>
+    <forkCount>3</forkCount>
     <!-- This order begins with the program of the README, which waits for 12 s. -->
-    <test.order>reversealphabetical</test.order>
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>
@@ -162,7 +162,7 @@
                     <additionalClasspathDependency>
                       <groupId>com.zaxxer</groupId>
                       <artifactId>HikariCP</artifactId>
-                      <version>${hikaricp5.version}</version>
+                      <version>5.1.0</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>org.postgresql</groupId>
@@ -194,7 +194,7 @@
                     <additionalClasspathDependency>
                       <groupId>com.zaxxer</groupId>
                       <artifactId>HikariCP</artifactId>
-                      <version>${spring-boot3.hikaricp.version}</version>
+                      <version>6.3.3</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>org.postgresql</groupId>
@@ -226,7 +226,7 @@
                     <additionalClasspathDependency>
                       <groupId>com.zaxxer</groupId>
                       <artifactId>HikariCP</artifactId>
-                      <version>${spring-boot4.hikaricp.version}</version>
+                      <version>7.0.2</version>
                     </additionalClasspathDependency>
                     <additionalClasspathDependency>
                       <groupId>org.postgresql</groupId>

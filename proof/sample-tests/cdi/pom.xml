@@ -4,9 +4,9 @@
 
   <parent>
     <groupId>dev.highlander</groupId>
-    <artifactId>highlander-parent</artifactId>
+    <artifactId>highlander-proof</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>highlander-sample-cdi</artifactId>
@@ -15,9 +15,6 @@
   <description>Tests of the sample in this build. Not published.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.source.skip>true</maven.source.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- The container brings what a bean uses of CDI. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
   </properties>

@@ -4,9 +4,9 @@
 
   <parent>
     <groupId>dev.highlander</groupId>
-    <artifactId>highlander-parent</artifactId>
+    <artifactId>highlander-proof</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>highlander-sample-spring-boot-3</artifactId>
@@ -15,9 +15,6 @@
   <description>Tests and drills of the sample on Boot 3.5. Not published.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.source.skip>true</maven.source.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Each build tests the sample on Boot 4. On Boot 3.5, all its tests belong to the long tests. -->
     <tests.with.tag>thorough</tests.with.tag>
   </properties>
@@ -34,7 +31,7 @@
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>${spring-boot3.junit.version}</version>
+        <version>5.12.2</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -87,7 +84,6 @@
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-drills</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -4,9 +4,9 @@
 
   <parent>
     <groupId>dev.highlander</groupId>
-    <artifactId>highlander-parent</artifactId>
+    <artifactId>highlander-proof</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>highlander-sample-spring-boot</artifactId>
@@ -15,9 +15,7 @@
   <description>Tests and drills of the sample on Boot 4. Not published.</description>
 
   <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.source.skip>true</maven.source.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <spring-boot4.jackson.version>3.1.5</spring-boot4.jackson.version>
   </properties>
 
   <dependencyManagement>
@@ -96,7 +94,6 @@
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-drills</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

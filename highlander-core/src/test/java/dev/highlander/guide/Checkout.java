@@ -14,7 +14,7 @@ final class Checkout {
 
     private Checkout() {}
 
-    /** Leaves out hidden folders and {@code target}, where other modules create and delete files meanwhile. */
+    /** Leaves out the hidden folders of git and editors, and {@code target}, where other modules change files meanwhile. */
     static List<Path> files(String suffix) throws IOException {
         List<Path> found = new ArrayList<>();
         collect(ROOT, suffix, found);
@@ -25,7 +25,7 @@ final class Checkout {
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.sorted().toList()) {
                 String name = entry.getFileName().toString();
-                if (name.startsWith(".") || name.equals("target")) {
+                if ((name.startsWith(".") && !name.equals(".mvn")) || name.equals("target")) {
                     continue;
                 }
                 if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {

@@ -1,0 +1,293 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
+  <modelVersion>4.0.0</modelVersion>
+
+  <groupId>dev.highlander</groupId>
+  <artifactId>highlander-checks</artifactId>
+  <version>0.3.0-SNAPSHOT</version>
+  <packaging>pom</packaging>
+
+  <name>Highlander checks</name>
+  <description>How all modules are compiled, and the checks of their format, code and dependencies.</description>
+  <!-- Maven Central asks for an address and accepts the domain of the group id. It has to exist before the first upload. -->
+  <url>https://highlander.dev</url>
+
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+      <distribution>repo</distribution>
+    </license>
+  </licenses>
+
+  <developers>
+    <developer>
+      <name>The Highlander team</name>
+      <url>https://highlander.dev</url>
+    </developer>
+  </developers>
+
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://highlander.dev/highlander.git</connection>
+    <url>https://highlander.dev/highlander</url>
+  </scm>
+
+  <properties>
+    <!-- A fixed time makes the build reproducible. Raise it with each release. -->
+    <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <maven.compiler.release>17</maven.compiler.release>
+
+    <!-- Each is one argument of javac. Most checks of Error Prone are slow, so they run only with -Pthorough. -->
+    <errorprone.all>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.highlander</errorprone.all>
+    <errorprone.null>-Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR</errorprone.null>
+    <errorprone.main>${errorprone.all} -XepDisableAllChecks ${errorprone.null}</errorprone.main>
+    <errorprone.test>${errorprone.none}</errorprone.test>
+    <!-- An argument that javac ignores. -->
+    <errorprone.none>-XDfast</errorprone.none>
+  </properties>
+
+  <build>
+    <!-- Maven's own steps, which would otherwise change with the version of Maven. -->
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-clean-plugin</artifactId>
+          <version>3.5.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-resources-plugin</artifactId>
+          <version>3.5.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-site-plugin</artifactId>
+          <version>3.21.0</version>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
+        <executions>
+          <execution>
+            <id>enforce</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.9,)</version>
+                  <message>Maven 3.9 or newer is needed: use ./mvnw, which brings it.</message>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[17,)</version>
+                </requireJavaVersion>
+                <requirePluginVersions />
+                <banDuplicatePomDependencyVersions />
+                <banDynamicVersions>
+                  <allowSnapshots>true</allowSnapshots>
+                </banDynamicVersions>
+                <dependencyConvergence />
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <artifactId>maven-artifact-plugin</artifactId>
+        <version>3.7.0</version>
+        <executions>
+          <execution>
+            <id>reproducible</id>
+            <phase>validate</phase>
+            <goals><goal>check-buildplan</goal></goals>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- "./mvnw spotless:apply" fixes the format. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
+        <configuration>
+          <lineEndings>UNIX</lineEndings>
+          <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+              <!-- The samples have no parent, so the root checks them. -->
+              <include>samples/*/src/*/java/**/*.java</include>
+            </includes>
+            <palantirJavaFormat>
+              <version>2.103.0</version>
+            </palantirJavaFormat>
+            <removeUnusedImports />
+            <endWithNewline />
+          </java>
+        </configuration>
+        <executions>
+          <execution>
+            <id>format</id>
+            <phase>process-sources</phase>
+            <goals><goal>check</goal></goals>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+        <configuration>
+          <parameters>true</parameters>
+          <proc>none</proc>
+          <compilerArgs>
+            <!-- Linking each concatenation at its first use would slow down the start of the command. -->
+            <arg>-XDstringConcat=inline</arg>
+            <arg>-Xlint:all,-requires-automatic</arg>
+            <arg>-Werror</arg>
+            <arg>-XDcompilePolicy=simple</arg>
+            <arg>--should-stop=ifError=FLOW</arg>
+          </compilerArgs>
+          <annotationProcessorPaths>
+            <path>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>2.42.0</version>
+            </path>
+            <path>
+              <groupId>com.uber.nullaway</groupId>
+              <artifactId>nullaway</artifactId>
+              <version>0.14.3</version>
+            </path>
+          </annotationProcessorPaths>
+        </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Xdoclint:all,-missing</arg>
+                <arg>${errorprone.main}</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- On the class path, so that a test may sit in the package of the class that it tests. -->
+              <useModulePath>false</useModulePath>
+              <compilerArgs combine.children="append">
+                <arg>${errorprone.test}</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.11.0</version>
+        <executions>
+          <execution>
+            <id>analyze</id>
+            <goals><goal>analyze-only</goal></goals>
+            <configuration>
+              <failOnWarning>true</failOnWarning>
+              <!-- A library that is found by service loading has the scope runtime. -->
+              <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The slow checks. This profile runs after "./mvnw verify", so it repeats none of the quick checks. -->
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <errorprone.main>${errorprone.all} ${errorprone.null}</errorprone.main>
+        <errorprone.test>${errorprone.all} -Xep:NullAway:OFF</errorprone.test>
+        <spotless.check.skip>true</spotless.check.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <mdep.analyze.skip>true</mdep.analyze.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>extra-enforcer-rules</artifactId>
+                <version>1.12.1</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>duplicate-classes</id>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <skip>false</skip>
+                  <rules>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                      <ignoreWhenIdentical>false</ignoreWhenIdentical>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Error Prone sees only sources that are compiled, so the classes of an earlier build must go. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>classes</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>*classes/**/*.class</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Compiles and tests without the checks that can wait. It must follow "thorough" to win in -Pfast,thorough. -->
+    <profile>
+      <id>fast</id>
+      <activation>
+        <property><name>published</name></property>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <mdep.analyze.skip>true</mdep.analyze.skip>
+        <errorprone.main>${errorprone.none}</errorprone.main>
+      </properties>
+    </profile>
+  </profiles>
+</project>
