@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The metrics of one node: what becomes of its singletons, and how well its leases are kept.
+ * The metrics of one node: the states of its singletons, and how well its leases are kept.
  *
  * <pre>{@code
  * Highlander highlander = Highlander.with(locks).listener(HighlanderMetrics.of(registry, locks));
@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>{@code highlander.held}: 1 from the grant of the key to its release, else 0
  *   <li>{@code highlander.state}, tagged {@code state}: 1 for the present state, 0 for the others
- *   <li>{@code highlander.transitions}, tagged {@code to} and {@code reason}: how often
+ *   <li>{@code highlander.transitions}, tagged {@code to} and {@code reason}: the number of transitions
  *   <li>{@code highlander.conflicts}: how often another node held the key as well, and won
  *   <li>{@code highlander.settle}: the time from a grant to the start that it allowed
  *   <li>{@code highlander.takeover}: the time from a grant until the child ran here, the settle included
@@ -50,7 +50,7 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code highlander.lease}: the length of the lease, if there is one
  *   <li>{@code highlander.check}: the time from the sending of a check to its confirmation
  *   <li>{@code highlander.lease.used}: the part of the lease that was gone when a check renewed it, from 0 to 1; 0.2 if all
- *       is well, and at 0.6 the child is stopped. Its maximum says how close it came.
+ *       is well, and at 0.6 the child is stopped. Its maximum shows how close the node came to a stop.
  * </ul>
  *
  * <p>Methods may be called from any thread. Counters and timers of a key stay when its singleton is closed.
@@ -93,12 +93,12 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
         this.subscription = locks.listenToChecks(check -> checked(check, nanos));
     }
 
-    /** Of the node that claims at {@code locks}, to be given to {@link Highlander#listener}. */
+    /** Creates the metrics of the node that uses {@code locks}. Pass them to {@link Highlander#listener}. */
     public static HighlanderMetrics of(MeterRegistry registry, Locks locks) {
         return of(registry, locks, Tags.empty());
     }
 
-    /** The same, with these tags on every metric. */
+    /** Like {@link #of(MeterRegistry, Locks)}, with {@code tags} on every metric. */
     public static HighlanderMetrics of(MeterRegistry registry, Locks locks, Iterable<Tag> tags) {
         Objects.requireNonNull(registry, "registry");
         return new HighlanderMetrics(registry, locks, Tags.of(tags));
@@ -138,7 +138,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
         }
     }
 
-    /** Ends the listening to the lock service, and takes what shows the present away. */
+    /** Stops listening to the lock service, and removes the gauges. */
     @Override
     public void close() {
         subscription.close();

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What is shown of a key while singletons of it are open here: one, unless a program wraps a key twice. */
+/** The meters of a key while this node has an open singleton for it. A program that wraps a key twice has two. */
 final class KeyMeters {
     private final MeterRegistry registry;
     private final Tags tags;
@@ -74,7 +74,7 @@ final class KeyMeters {
         return open.remove(singleton) && open.isEmpty();
     }
 
-    /** By the times in the events, since a listener may hear of them late. */
+    /** Uses the times in the transitions, because a listener may receive them late. */
     void time(Transition transition) {
         if (transition.to() == State.SETTLING) {
             grantedAt = transition.at();
@@ -89,11 +89,11 @@ final class KeyMeters {
             takeover.record(between(from, transition.at()));
         }
         if (transition.to() != State.SETTLING && transition.to() != State.STARTING) {
-            grantedAt = null; // what runs next under the same grant was restarted in place
+            grantedAt = null; // a later start under the same grant is a restart in place
         }
     }
 
-    /** Not less than nothing, whoever sets the clock back. */
+    /** Never negative, even if the wall clock was set back. */
     private static Duration between(Instant from, Instant to) {
         return to.isBefore(from) ? Duration.ZERO : Duration.between(from, to);
     }

@@ -10,7 +10,9 @@ import java.util.Locale;
 
 /** The counters of one key's transitions, which the registry keeps. */
 record Transitions(MeterRegistry registry, Tags tags) {
-    /** What is alerted on shows with zero before the first: an increase is seen only of what was there. */
+    /**
+     * Registers the counters that alerts use, at zero. Prometheus sees an increase only in a series that existed before.
+     */
     void show() {
         conflicts();
         counter(State.STANDBY, Reason.CRASH_LOOP);

@@ -16,16 +16,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A control group of one command.
+ * The control group of one command.
  *
- * @param home the group that this process is in
- * @param directory that of the command, inside
+ * @param home the group of this process
+ * @param directory the command's group, inside {@code home}
  */
 record ControlGroup(Path home, Path directory) implements Enclosure {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final String PROCESSES = "cgroup.procs";
 
-    /** This process, with all its threads; processes that it starts are where it is at the moment. */
+    /** Moves this process, with all its threads, into the group. A new process starts in its parent's group. */
     void enter() throws IOException {
         move(directory);
     }
@@ -34,7 +34,7 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
         move(home);
     }
 
-    /** Left in there with the command, this process would die with it: then both do, at once. */
+    /** Kills the group if this process can't leave it. Both then die now, instead of at the command's next kill. */
     private void leave(boolean started) throws IOException {
         try {
             leave();
@@ -55,9 +55,8 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
     }
 
     /**
-     * A program of ours in between that would enter the group and then become the command would be seen by it, in its
-     * environment and in how a failed start is told. So this process enters, and leaves again; a guard that strikes
-     * meanwhile moves it out first.
+     * Enters the group, starts the command, and leaves again. A helper program in between would change the command's
+     * environment and the report of a failed start. A guard that kills meanwhile moves this process out first.
      */
     @Override
     public Process start(ProcessBuilder command) throws IOException {
@@ -98,7 +97,7 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
         return members;
     }
 
-    /** This one and those that the command has made inside, the innermost first. */
+    /** This group and the command's own subgroups, the innermost first. */
     private List<Path> groups() throws IOException {
         List<Path> groups = new ArrayList<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
@@ -116,7 +115,7 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
         return groups;
     }
 
-    /** The command may remove its groups, and the guard all of them, while they are looked at. */
+    /** The command or the guard may remove groups during the walk. */
     private static FileVisitResult unlessGone(IOException e) throws IOException {
         if (e instanceof NoSuchFileException) {
             return FileVisitResult.CONTINUE;
@@ -130,7 +129,7 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
             return Files.readAllLines(directory.resolve("cgroup.events"), StandardCharsets.US_ASCII)
                     .contains("populated 0");
         } catch (NoSuchFileException e) {
-            return true; // the guard was faster
+            return true; // the guard has removed the group
         } catch (IOException e) {
             LOG.log(Level.WARNING, "It can't be read whether the control group " + directory + " is empty.", e);
             return false;

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Control groups (version 2) inside the one that this process is in, for which it needs no more than to be allowed to make
- * some there: as root, or where a service manager has delegated the group. Nothing leaves such a group by forgetting its
- * environment, its parent, its session or its user, and the kernel kills all of it at once (Linux 5.14).
+ * Control groups (version 2) below the group of this process. They need root, or a group that a service manager has
+ * delegated. A process stays in its group when it changes its environment, parent, session or user. Since Linux 5.14 the
+ * kernel kills a whole group at once.
  */
 record ControlGroups(Path home) implements Enclosures {
     private static final String PREFIX = "highlander-";
     private static final Path OWN = Path.of("/proc/self");
 
     /**
-     * Tried: a group is made, entered, left, and removed.
+     * Creates, enters, leaves and removes a trial group.
      *
-     * @throws IOException if there can be none here
+     * @throws IOException if control groups are unavailable
      */
     static ControlGroups open() throws IOException {
         ControlGroups groups = new ControlGroups(own());

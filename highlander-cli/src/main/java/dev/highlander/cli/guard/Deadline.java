@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Tells a guard, again and again, until when the command may run if nothing more is heard. */
+/** Keeps telling a guard until when the command may run without a further order. */
 final class Deadline {
-    /** From here on, a term is as good as for ever; a term of lock files has no end at all. */
+    /** A longer term counts as endless. A term of lock files has no end. */
     private static final Duration FOR_EVER = Duration.ofDays(365);
-    /** The rounding of clocks alone can make as much. */
+    /** Rounding alone can move the deadline by this much. */
     private static final long JITTER_CENTIS = 2;
 
     private static final long TICK_NANOS = 15_000_000L;
@@ -25,7 +25,7 @@ final class Deadline {
     private final Duration margin;
     private final Guard guard;
     private long toldCentis = Long.MIN_VALUE;
-    /** True in containers of older versions of LXC. Any time between two seconds proves the opposite. */
+    /** Containers of older LXC versions count uptime in whole seconds. One reading with a fraction rules that out. */
     private boolean inWholeSeconds = true;
 
     Deadline(Term term, Duration margin, Guard guard) {
@@ -34,12 +34,12 @@ final class Deadline {
         this.guard = guard;
     }
 
-    /** Returns after what time this is to be called again. */
+    /** Sends the deadline to the guard, and returns the delay until the next call. */
     synchronized Duration tell() throws IOException {
         if (guard == Guard.NOBODY) {
             return LONGEST;
         }
-        // In this order: frozen in between, it must become earlier by that, not later.
+        // Read the clock first: a freeze between the two reads must make the deadline earlier, not later.
         long nowCentis = readClock();
         Duration left = term.remaining();
         if (left.compareTo(FOR_EVER) > 0) {
@@ -47,9 +47,9 @@ final class Deadline {
         }
         long untilCentis = nowCentis + left.minus(margin).toMillis() / 10;
         if (inWholeSeconds) {
-            untilCentis -= untilCentis % 100; // such a clock is late, and the guard would be, too
+            untilCentis -= untilCentis % 100; // a clock in whole seconds lags, so the guard would kill late
         }
-        // Of a term that is over, the last word stands.
+        // After the term has ended, the last deadline stays.
         if (!left.isZero() && Math.abs(untilCentis - toldCentis) > JITTER_CENTIS) {
             toldCentis = untilCentis;
             guard.order("until " + untilCentis);

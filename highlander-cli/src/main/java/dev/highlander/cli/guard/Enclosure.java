@@ -4,52 +4,52 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
-/** What holds the processes of one command together, so that they are found and killed however they hide. */
+/** Holds the processes of one command together, so that all of them can be found and killed. */
 interface Enclosure {
-    /** Nothing does: they are found by their environment and their parents alone. */
+    /** No enclosure: processes are found only by their environment and their parents. */
     Enclosure NONE = new Enclosure() {};
 
-    /** Starts the command inside. */
+    /** Starts the command inside the enclosure. */
     default Process start(ProcessBuilder command) throws IOException {
         return command.start();
     }
 
-    /** What the guard has to know about it, as an order; empty for nothing. */
+    /** The order that describes the enclosure to the guard; empty if the guard needs none. */
     default Optional<String> order() {
         return Optional.empty();
     }
 
-    /** The command itself, of a process that {@link #start} has returned; empty while it is not yet there. */
+    /** The command's own process, given the result of {@link #start}; empty until it exists. */
     default Optional<ProcessHandle> command(Process started) {
         return Optional.of(started.toHandle());
     }
 
-    /** Processes that only keep it up: they are killed with it, and otherwise left alone. */
+    /** The helper processes that keep the enclosure alive. They are killed with it, and get no other signals. */
     default Set<ProcessHandle> keepers(Process started) {
         return Set.of();
     }
 
-    /** Those inside that can be listed. */
+    /** The processes in the enclosure that can be listed. */
     default Set<ProcessHandle> members() throws IOException {
         return Set.of();
     }
 
-    /** Finds what can only be found while the command runs. This is called again and again. */
+    /** Records processes that can only be found while the command runs. Called repeatedly. */
     default void look() {}
 
-    /** Whether {@link #members} has all inside, also those whose parents are dead. */
+    /** Whether {@link #members} lists every process, including orphans. */
     default boolean listsAll() {
         return false;
     }
 
-    /** Whether nothing lives inside, listed or not. */
+    /** Whether the enclosure has no living process, listed or not. */
     default boolean isEmpty() {
         return true;
     }
 
-    /** Kills all inside. */
+    /** Kills all processes in the enclosure. */
     default void kill() {}
 
-    /** Gives it back, empty. */
+    /** Removes the empty enclosure. */
     default void close() {}
 }

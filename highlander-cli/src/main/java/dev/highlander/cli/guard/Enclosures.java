@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A way to hold a command's processes together, that is known to work on this machine. */
+/** A kind of enclosure that is known to work on this machine. */
 interface Enclosures {
     /**
-     * An enclosure for one term.
+     * Creates the enclosure for one term.
      *
-     * @param cookie the word of that term, and no other's
+     * @param cookie the unique word of the term
      */
     Enclosure enclose(String cookie) throws IOException;
 
-    /** Those that are left, on this machine, of words that begin with {@code scope}. */
+    /** The enclosures left on this machine whose cookies begin with {@code scope}. */
     default List<? extends Enclosure> left(String scope) throws IOException {
         return List.of();
     }
 
-    /** A warning for people about its limits on this machine; empty for none. */
+    /** A warning about the limits of these enclosures on this machine; empty for none. */
     default Optional<String> remark() {
         return Optional.empty();
     }
@@ -31,12 +31,12 @@ interface Enclosures {
         T start() throws IOException, InterruptedException;
     }
 
-    /** Starts a guard, which must not be taken for a process of the command. */
+    /** Starts a guard so that it is not mistaken for a process of the command. */
     default <T> T startGuard(GuardStart<T> guard) throws IOException, InterruptedException {
         return guard.start();
     }
 
-    /** The strongest that leaves the command's world as it is. */
+    /** The strongest kind of enclosure that the command does not notice. */
     static Enclosures strongest(Map<String, String> environment) {
         try {
             return ControlGroups.open();

@@ -3,43 +3,44 @@ package dev.highlander.cli.guard;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What sees a command's whole tree dead when this process is killed, or is frozen until its time is over. */
+/** Kills a command's whole process tree when this process is killed, or is frozen beyond its deadline. */
 interface Guard {
-    /** It has killed the command, whose time was over. */
+    /** The guard has killed the command, because the deadline passed. */
     String EXPIRED = "expired";
-    /** It is dead itself, before its time. */
+    /** The guard itself was killed. */
     String KILLED = "killed";
 
-    /** Nobody, where there can be no guard. */
+    /** Stands in where no guard is available. */
     Guard NOBODY = new Guard() {};
 
     default boolean isAlive() {
         return true;
     }
 
-    /** Completes with {@link #EXPIRED} or {@link #KILLED}, if it comes to either before it is done. */
+    /** Completes with {@link #EXPIRED} or {@link #KILLED} if either happens before {@link #done}. */
     default CompletionStage<String> failed() {
         return new CompletableFuture<>();
     }
 
     /**
-     * Whether other nodes take its death for the command's. Then a command must not outlive it, not even for its grace.
+     * Whether other nodes take the guard's death for the command's. The command then must not outlive it, even for the
+     * grace.
      */
     default boolean isWatched() {
         return false;
     }
 
-    /** Whether other nodes were told of another one that they watch, and not of this. Then nothing may be started under it. */
+    /** Whether other nodes watch an earlier guard instead of this one. No command may start under such a guard. */
     default boolean isUnheardOf() {
         return false;
     }
 
-    /** One order, or several on a line each. A guard that is gone is told by {@link #failed}, not here. */
+    /** Sends orders, one a line. A dead guard is reported by {@link #failed}, not here. */
     default void order(String lines) {}
 
-    /** There is nothing left to guard. */
+    /** Tells the guard that nothing is left to guard. */
     default void done() {}
 
-    /** Has it kill what it guards, and returns when nothing of that is left. */
+    /** Makes the guard kill the command, and returns when all of its processes are dead. */
     default void strike() throws InterruptedException {}
 }

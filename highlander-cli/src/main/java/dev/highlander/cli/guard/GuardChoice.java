@@ -6,18 +6,18 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 
-/** What {@code --guard-by} asks for. It does not log: it is there before it is known how much is logged. */
+/** The values of {@code --guard-by}. This class must not log, because it loads before the log level is known. */
 enum GuardChoice {
-    /** The strongest means that leaves the command's world as it is: a process id namespace does not. */
+    /** The strongest enclosure that the command does not notice. That excludes a process id namespace. */
     AUTO,
     CGROUP,
     NAMESPACE,
     PORTABLE;
 
     /**
-     * The means that it comes to on this machine.
+     * Opens the chosen enclosures.
      *
-     * @throws FailedException if that can't be had
+     * @throws FailedException if they are unavailable on this machine
      */
     Enclosures enclosures(Map<String, String> environment) throws InterruptedException {
         try {
@@ -32,7 +32,7 @@ enum GuardChoice {
         }
     }
 
-    /** What happens to the command when a machine resumes that was frozen for longer than the lease. */
+    /** Describes what happens to the command when a machine resumes after a freeze longer than the lease. */
     String afterFreeze() {
         String all = "its guard kills all of its processes at once";
         String first = "its guard kills it at once, and then finds and kills the processes that it has started";

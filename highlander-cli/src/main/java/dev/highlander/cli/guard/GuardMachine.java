@@ -5,23 +5,24 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a guard does about its orders and the time; no threads, no I/O, no clock. The orders are those of {@code guard.sh},
- * but that after {@code done} the word of another term may follow. Times are the machine's uptime in hundredths of a second.
+ * Decides how a guard reacts to orders and to the time; no threads, no I/O, no clock. The orders are the same as for
+ * {@code guard.sh}, except that the cookie of another term may follow {@code done}. Times are the computer's uptime in
+ * hundredths of a second.
  */
 final class GuardMachine {
-    /** What a killed wrapper was about to start is not seen until it is there. */
+    /** How long to keep looking for a command that highlander was starting when it was killed. */
     static final long LATE_START_CENTIS = 200;
 
     private static final long LATE_LOOK_CENTIS = 2;
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * What is guarded in a term.
+     * The processes to guard in one term.
      *
-     * @param cookie its word in the environment of its processes
-     * @param wrapper the process id of who gives the orders, where that could be taken for the command
+     * @param cookie the term's word in the environment of its processes
+     * @param wrapper the process id of highlander, if it could be mistaken for a process of the command
      * @param group the control group of the command
-     * @param mark that its processes bear in their limits; empty for none
+     * @param mark the mark in the limits of the command's processes; empty for none
      * @param namespace whether the command is in a process id namespace
      * @param command the process id of the command; empty before it is known, and once it was killed or has ended
      */
@@ -33,15 +34,15 @@ final class GuardMachine {
             boolean namespace,
             OptionalLong command) {}
 
-    /** An order to the guard's process; several are carried out in their order. */
+    /** An action for the guard's process. Several are carried out in order. */
     sealed interface Action {
-        /** The time of the term is over; that is told to whoever gives the orders. */
+        /** Tell highlander that the deadline has passed. */
         record Expired() implements Action {}
 
-        /** Kill, until nothing of it is left. */
+        /** Kill the target's processes until none is left. */
         record Kill(KillTarget target) implements Action {}
 
-        /** Give back what an empty term leaves. */
+        /** Remove the target's empty control group. */
         record Tidy(KillTarget target) implements Action {}
 
         /** End this process. */
@@ -55,7 +56,7 @@ final class GuardMachine {
     private long lateUntilCentis = NEVER;
     private long lookAtCentis = NEVER;
 
-    /** An order. */
+    /** Handles one order. */
     List<Action> order(String line, long nowCentis) {
         KillTarget present = target;
         if (present == null) {
@@ -73,7 +74,7 @@ final class GuardMachine {
             return List.of(new Action.Tidy(present));
         }
         target = learn(present, word, value);
-        // Before a new deadline is taken: one that comes after the old one has passed comes too late.
+        // Check the old deadline first: once it has passed, a new one comes too late.
         List<Action> actions = at(nowCentis);
         if (word.equals("until") && actions.isEmpty() && !expired) {
             dueCentis = number(value).orElse(dueCentis);
@@ -106,7 +107,7 @@ final class GuardMachine {
             case "ended" -> {
                 return command(known, OptionalLong.empty());
             }
-            default -> {} // a deadline, or what another version knows
+            default -> {} // a deadline, or an order of another version
         }
         return known;
     }
@@ -124,11 +125,11 @@ final class GuardMachine {
         if (present == null) {
             throw new IllegalStateException("There is nothing to kill.");
         }
-        target = command(present, OptionalLong.empty()); // found once, and then dead: its number may be another's
+        target = command(present, OptionalLong.empty()); // once killed, its process id may be reused
         return new Action.Kill(present);
     }
 
-    /** The time goes on. */
+    /** Handles the passing of time. */
     List<Action> at(long nowCentis) {
         if (nowCentis >= lateUntilCentis) {
             return end();
@@ -144,7 +145,7 @@ final class GuardMachine {
         return List.of(new Action.Expired(), kill());
     }
 
-    /** No more orders come: whoever gave them is dead. */
+    /** Handles the end of the orders, which means that highlander is dead. */
     List<Action> orphaned(long nowCentis) {
         if (target == null) {
             return List.of(new Action.End());
@@ -171,7 +172,7 @@ final class GuardMachine {
         return present != null && present.namespace ? present.command : OptionalLong.empty();
     }
 
-    /** When {@link #at} is to be called if no order comes before. */
+    /** The time at which to call {@link #at} if no order comes before. */
     long wakeAtCentis() {
         return lateUntilCentis != NEVER ? Math.min(lookAtCentis, lateUntilCentis) : expired ? NEVER : dueCentis;
     }

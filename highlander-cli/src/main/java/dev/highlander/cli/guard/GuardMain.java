@@ -20,13 +20,12 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the JVM of a guard begins that listens for other nodes, which a shell can't: the last to die of what highlander
- * starts. Its first order is {@code listen ADDRESS RUN}, and what follows is for a {@link GuardMachine}, term after term. It
- * ends when there are no more orders and what it guards is dead; then, and not before, the connections to its address
- * are refused.
+ * The main class of a guard that listens for other nodes, which a shell can't do. The first order is
+ * {@code listen ADDRESS RUN}; a {@link GuardMachine} handles the rest, term after term. The guard ends when the orders
+ * have ended and the command is dead. Only then does its address refuse connections.
  */
 public final class GuardMain {
-    /** An earlier guard at the same address ends within it, once its command is dead. */
+    /** How long to wait for an earlier guard at the same address, which ends once its command is dead. */
     private static final long BIND_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long BIND_RETRY_NANOS = 50_000_000L;
@@ -44,7 +43,7 @@ public final class GuardMain {
     private final GuardMachine machine = new GuardMachine();
     private final AtomicInteger unwritten = new AtomicInteger();
     private @Nullable Lifeline lifeline;
-    /** The processes in the command's namespace that are known. */
+    /** The known processes in the command's namespace. */
     private List<ProcessHandle> inside = List.of();
 
     private GuardMain() {}
@@ -58,7 +57,7 @@ public final class GuardMain {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try {
             TreeKiller.rehearse(); // loads the classes, and finds out whether there is a /proc
-            long unused = Deadline.nowCentis();
+            Deadline.nowCentis();
             Lifeline open = listen(in.readLine());
             lifeline = open;
             answer("able " + open.address());
@@ -106,7 +105,7 @@ public final class GuardMain {
         answer("remark " + what.replaceAll("\\p{Cntrl}", "?"));
     }
 
-    /** Never blocks: a wrapper that is frozen reads nothing. */
+    /** Never blocks, because a frozen highlander reads nothing. */
     private void answer(String line) {
         if (answers.offer(line)) {
             unwritten.incrementAndGet();
@@ -133,7 +132,7 @@ public final class GuardMain {
                 orders.add(now -> machine.order(order, now));
             }
         } catch (IOException e) {
-            // Nobody gives orders any more.
+            // A broken pipe ends the orders too.
         } finally {
             orders.add(machine::orphaned);
         }
@@ -148,8 +147,8 @@ public final class GuardMain {
     }
 
     /**
-     * The parent of a namespace's first process dies with highlander, and then nothing leads to that process. So it is looked for
-     * while the command runs. Returns false if it, or the command, is still to come.
+     * Finds the processes of the namespace while the command runs. The parent of the first one dies with highlander, and
+     * nothing leads to them afterwards. Returns false while the first process or the command has not started.
      */
     private boolean findInside() {
         OptionalLong outside = machine.outsideOfNamespace();
@@ -167,7 +166,7 @@ public final class GuardMain {
                 carryOut(action);
                 return;
             } catch (RuntimeException | Error e) {
-                LockSupport.parkNanos(AGAIN_NANOS); // whatever it is, nobody else would kill
+                LockSupport.parkNanos(AGAIN_NANOS); // retry after any error: only the guard is left to kill
             }
         }
     }
@@ -203,7 +202,7 @@ public final class GuardMain {
             try {
                 lifeline.hangUp();
             } catch (InterruptedException e) {
-                // It ends all the same.
+                // The guard ends anyway.
             }
         }
         Runtime.getRuntime().halt(0);

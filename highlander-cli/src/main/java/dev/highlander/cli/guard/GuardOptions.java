@@ -71,9 +71,9 @@ public final class GuardOptions implements Settings.Aware {
     }
 
     /**
-     * Where the guard is to listen; null for nowhere. With lock files there are no other nodes that could ask.
+     * The address at which the guard listens; null for none. Only nodes on Postgres ask a guard.
      *
-     * @throws FailedException if it is given in no later place than that keys are in lock files
+     * @throws FailedException if {@code --listen} is given with another lock service, whose option does not outrank it
      */
     @Nullable
     public ListenAddress listen(PlaceOptions where) {
@@ -91,7 +91,7 @@ public final class GuardOptions implements Settings.Aware {
         return null;
     }
 
-    /** What makes the guards of a command that needs {@code key}; {@code address} is where they listen, or null. */
+    /** Creates the source of guards for the command of {@code key}. They listen at {@code address}, unless it is null. */
     public Guards guards(Key key, @Nullable ListenAddress address, Map<String, String> environment) {
         return new Guards(key, choice, address, environment);
     }

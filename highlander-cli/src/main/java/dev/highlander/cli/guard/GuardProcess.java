@@ -23,12 +23,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of a guard, and the pipes to it: orders go in, a line each, and its answers come back. It has a session of
- * its own where there is a {@code setsid}, so that neither a terminal's signals nor a stop of the whole process group
- * reach it.
+ * The process of a guard, with pipes for orders and answers, one a line. If {@code setsid} exists, the guard has its own
+ * session. Then neither a terminal's signals nor a stop of the process group reach it.
  */
 final class GuardProcess {
-    /** What it is called in a list of processes. */
+    /** The guard's name in a list of processes. */
     static final String NAME = "highlander-guard";
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
@@ -45,7 +44,7 @@ final class GuardProcess {
         this.process = process;
         this.orders = process.getOutputStream();
         this.ownSession = ownSession;
-        // Its last words, which the reader may not have come to yet, say more than its end.
+        // Wait for the reader first: the guard's last answer may explain its exit.
         this.ended = process.onExit()
                 .thenCompose(exited -> heard.completeOnTimeout(null, LAST_WORDS_MILLIS, TimeUnit.MILLISECONDS))
                 .thenRun(() -> able.complete("unable it ended at once"));
@@ -53,11 +52,11 @@ final class GuardProcess {
     }
 
     /**
-     * Starts one.
+     * Starts a guard.
      *
-     * @param words the program
-     * @param prepare completes what is to start it; its environment has nothing but a path and a locale
-     * @param answers is told each line but the first
+     * @param words the program and its arguments
+     * @param prepare completes the builder, whose environment has only a path and a locale
+     * @param answers receives each line but the first
      */
     static GuardProcess start(
             List<String> words,
@@ -77,9 +76,9 @@ final class GuardProcess {
     }
 
     /**
-     * The rest of its first line, {@code able …}.
+     * Waits for the guard's first line, {@code able …}, and returns the rest of that line.
      *
-     * @throws IOException if that says that there can be none here, or does not come; it is killed then
+     * @throws IOException if the guard can't work here or does not answer; it is killed then
      */
     String awaitAble() throws IOException, InterruptedException {
         String answer;
@@ -110,7 +109,7 @@ final class GuardProcess {
         }
     }
 
-    /** Completes when it has ended and all that it said was told. */
+    /** Completes when the guard has ended and all its answers are delivered. */
     CompletionStage<@Nullable Void> ended() {
         return ended;
     }
@@ -130,7 +129,7 @@ final class GuardProcess {
         }
     }
 
-    /** No more orders come, as if this process were dead; returns when it has ended. */
+    /** Ends the orders, as the death of this process would, and waits for the guard to end. */
     void strike() throws InterruptedException {
         try {
             orders.close();
@@ -140,7 +139,6 @@ final class GuardProcess {
         process.waitFor();
     }
 
-    /** For a log. */
     @Override
     public String toString() {
         return process.pid() + (ownSession ? " in a session of its own" : " in this session, since there is no setsid");

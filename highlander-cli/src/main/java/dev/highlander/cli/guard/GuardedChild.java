@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** A command that runs, with all it has started. It has ended when nothing of that is left. */
+/** A running command, with all processes that it has started. It has ended when none of them is left. */
 final class GuardedChild implements Child, SignalForwarder.Target {
-    /** The guard is dead, or has struck. */
+    /** Hears that the guard has died, or has killed the command. */
     @FunctionalInterface
     interface Alarm {
         void raise(String what, boolean stopping);
@@ -41,15 +41,15 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private volatile StopSignal stopSignal = StopSignal.TERM;
-    /** Completes with {@link Guard#EXPIRED} or {@link Guard#KILLED}, and is told of once. */
+    /** Completes with {@link Guard#EXPIRED} or {@link Guard#KILLED}, so the alarm is raised only once. */
     private final CompletableFuture<String> failure = new CompletableFuture<>();
 
     private volatile boolean killed;
     private volatile long killBy = Long.MAX_VALUE;
-    /** A key that is lost during a stop leaves less time for it. */
+    /** Whether the key was lost during the stop, which shortens the grace. */
     private volatile boolean cutShort;
 
-    /** @param news is told, in words for people, why something was killed */
+    /** @param news receives a message for the user that says why a process was killed */
     GuardedChild(
             ProcessTree tree,
             Guard guard,
@@ -66,8 +66,8 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         this.alarm = alarm;
         this.news = news;
         var unused = failure.thenAccept(this::raise);
-        var unusedAsWell = guard.failed().thenAccept(failure::complete);
-        thread("rest", this::awaitRest); // not once it has ended: there may be no thread left then, and nobody to tell
+        guard.failed().thenAccept(failure::complete);
+        thread("rest", this::awaitRest); // start now: when the command ends, no thread may be available
         thread("deadline", this::tellDeadlines);
     }
 
@@ -79,13 +79,13 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         Runnable work = () -> {
             boolean stops = stopping.isDone();
             if (guard.isWatched()) {
-                killAll(); // others may take it for dead by now
+                killAll(); // other nodes may already take the command for dead
             }
             alarm.raise(what, stops);
         };
         try {
             thread("alarm", work);
-        } catch (OutOfMemoryError e) { // no thread to be had
+        } catch (OutOfMemoryError e) { // no thread is available
             work.run();
         }
     }
@@ -110,14 +110,14 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         try {
             if (!killed && deadline.hasPassed()) {
                 killAll();
-                failure.complete(Guard.EXPIRED); // the guard may be told that it is done before it can say so itself
+                failure.complete(Guard.EXPIRED); // "done" may reach the guard before it reports the expiry
             }
         } catch (IOException e) {
             LOG.log(Level.WARNING, "The uptime can't be read; the guard has to kill in time.", e);
         }
     }
 
-    /** What a command that ended by itself has left behind is asked to end as the command would have been, then killed. */
+    /** Waits for the command, then stops the processes that it has left behind, and kills them after the grace. */
     private void awaitRest() {
         awaitCommand();
         guard.order("ended");
@@ -144,7 +144,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         tree.close();
         int status = tree.process().exitValue();
         if (endedWithItsGuard()) {
-            // Not the command's own end, but that of a term: the stop for it comes, if it has not come yet.
+            // The term has ended, not the command's work. Report a stop, once it has been requested.
             var unused = stopping.thenRun(() -> ended.complete(Exit.stopped().withStatus(status)));
         } else {
             ended.complete(outcome(status));
@@ -158,7 +158,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
                 tree.process().waitFor();
                 return;
             } catch (InterruptedException e) {
-                // Nobody else would look after what the command leaves behind.
+                // Keep waiting: no other thread cleans up after the command.
             }
         }
     }
@@ -209,7 +209,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         if (signal == StopSignal.INT) {
             Signals.send("INT", tree::ask);
         }
-        // Not everything ends by it: a shell's background jobs ignore it.
+        // Send TERM later, because some processes ignore INT, such as a shell's background jobs.
         thread("term", () -> {
             long patienceNanos = Math.min(graceNanos / 2, TimeUnit.SECONDS.toNanos(2));
             LockSupport.parkNanos(patienceNanos / 4);
@@ -249,7 +249,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         }
     }
 
-    /** To the program of the command alone, which knows what it means. */
+    /** Signals only the command's own program, which knows what the signal means. */
     @Override
     public void forward(String signal) {
         Signals.send(signal, how -> tree.command().ifPresent(how));

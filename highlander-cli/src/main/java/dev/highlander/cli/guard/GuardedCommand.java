@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command with a {@link Guard}. Both are started anew for each term. The command shares the standard streams and the
- * process group of this process, so that a terminal stays its terminal; what it starts is known by a word in its
+ * process group of this process, so that a terminal stays its terminal. Its descendants are found by a cookie in their
  * environment, and by its {@link Enclosure}.
  */
 public final class GuardedCommand implements TermStart {
     private static final long POLL_NANOS = 10_000_000L;
-    /** A guard needs a fraction of it. */
+    /** How long an earlier holder's guard gets to kill its command. It normally needs a fraction of this. */
     private static final long PATIENCE_NANOS = 500_000_000L;
 
     private final Task task;
@@ -43,19 +43,19 @@ public final class GuardedCommand implements TermStart {
     private @Nullable GuardedChild latest;
 
     /**
-     * What to run, and how.
+     * The command to run, and its settings.
      *
-     * @param key the one that the command needs
+     * @param key the key that the command needs
      * @param scope tells the key from other keys on this machine
-     * @param sameMachine whether an earlier holder can only have been on this machine, and be dead before its guard is
-     *     through: its command is then waited for
-     * @param lease when the guard kills depends on it
-     * @param grace how long what the command leaves behind may take to end
+     * @param sameMachine whether all holders are on this machine. An earlier one may die before its guard has killed its
+     *     command, so a start waits for that command
+     * @param lease determines when the guard kills
+     * @param grace how long the processes that the command leaves behind may take to end
      * @param launch prepares the command's process
      */
     public record Task(Key key, String scope, boolean sameMachine, Lease lease, Duration grace, Launch launch) {}
 
-    /** @param news is told, in words for people, when the guard is killed or has killed the command */
+    /** @param news receives a message for the user when the guard is killed or has killed the command */
     GuardedCommand(Task task, OnLoss onLoss, Guards guards, Consumer<String> news) {
         this.task = task;
         this.onLoss = onLoss;
@@ -74,14 +74,14 @@ public final class GuardedCommand implements TermStart {
         }
     }
 
-    /** The command that runs at this moment, if one does. One that is just being started is waited for. */
+    /** The running command, if any. Waits for a start that is under way. */
     public Optional<SignalForwarder.Target> running() {
         synchronized (launch) {
             return latest == null || latest.isGone() ? Optional.empty() : Optional.of(latest);
         }
     }
 
-    /** One at a time, as the terms are. */
+    /** Synchronized, because terms never overlap. */
     @Override
     public synchronized Child start(Term term) throws IOException, InterruptedException {
         if (task.sameMachine) {
@@ -107,7 +107,7 @@ public final class GuardedCommand implements TermStart {
         }
     }
 
-    /** Not a failed start: in another term it can be started. */
+    /** Gives up this term without counting a failed start. The command can start in the next term. */
     private void callOff() throws InterruptedException {
         guardFailed(Guard.KILLED, false);
         while (true) {
@@ -141,8 +141,8 @@ public final class GuardedCommand implements TermStart {
             enclosure.close();
             throw e;
         } catch (Throwable t) {
-            // It may run: where no thread is to be had, Java says so when the process is there.
-            guard.order("started"); // and nobody knows which it is
+            // The command may be running: Java reports a lack of threads only after it has started the process.
+            guard.order("started"); // without a process id, which is unknown
             guard.strike();
             throw t;
         }
@@ -151,7 +151,7 @@ public final class GuardedCommand implements TermStart {
             task.launch.started(process, builder.environment());
             ProcessTree tree = new ProcessTree(task.launch.program(), process, cookie, enclosure);
             return new GuardedChild(tree, guard, deadline, task.grace, onLoss, this::guardFailed, news);
-        } catch (Throwable t) { // no thread to be had: nobody would stop it
+        } catch (Throwable t) { // no thread is available, so nothing would stop the command later
             guard.strike();
             throw t;
         }

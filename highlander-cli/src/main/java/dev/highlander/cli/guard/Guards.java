@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes the guards of a command: one for each term, or one for all terms if it listens for other nodes. */
 public final class Guards {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    /** Enough for another guard to start. */
+    /** Long enough for another guard to start. */
     private static final Duration ASIDE = Duration.ofSeconds(1);
 
     private static final long LOOK_MILLIS = 10;
@@ -35,10 +35,10 @@ public final class Guards {
     private volatile @Nullable ListeningGuard listening;
 
     /**
-     * There is none before {@link #start}.
+     * Starts no guard yet; {@link #start} does.
      *
-     * @param key the one that the command needs
-     * @param address where the guard is to listen; null for nowhere
+     * @param key the key that the command needs
+     * @param address the address at which the guard listens; null for none
      */
     Guards(Key key, GuardChoice choice, @Nullable ListenAddress address, Map<String, String> environment) {
         this.key = key;
@@ -48,10 +48,9 @@ public final class Guards {
     }
 
     /**
-     * Starts the first one, which tries its tools. Where there can be none, {@code highlander} alone stops its command, and
-     * says so.
+     * Starts the first guard, which tests its tools. If no guard is available, warns and goes on without one.
      *
-     * @throws FailedException if there can be none, and the user has asked for one
+     * @throws FailedException if no guard is available and the user has asked for one
      */
     public void start(Launch launch, Narrator narrator) {
         if (address != null && address.isLoopback()) {
@@ -97,7 +96,7 @@ public final class Guards {
         if (address == null) {
             next = found.startGuard(() -> ShellGuard.start(environment));
         } else {
-            ListeningGuard unused = listenAt(address);
+            listenAt(address);
         }
         LOG.log(Level.INFO, "The means that hold them together: {0}.", found);
     }
@@ -121,7 +120,7 @@ public final class Guards {
         return tried != null && tried.isAlive() ? tried : enclosures.startGuard(() -> ShellGuard.start(environment));
     }
 
-    /** A guard that listens is replaced as soon as it is dead, and not when the key comes. */
+    /** Starts a listening guard. It is replaced as soon as it dies, not at the next grant. */
     private ListeningGuard listenAt(ListenAddress where) throws IOException, InterruptedException {
         ListeningGuard guard = enclosures.startGuard(() -> ListeningGuard.start(environment, where));
         listening = guard;
@@ -141,7 +140,7 @@ public final class Guards {
                                     Level.WARNING,
                                     "The guard that listens at {0} was killed; starting another.",
                                     where);
-                            ListeningGuard unused = listenAt(where);
+                            listenAt(where);
                         }
                     }
                     return;
@@ -156,8 +155,8 @@ public final class Guards {
     }
 
     /**
-     * Gives back what this node was granted, since other nodes may have heard of the dead guard for a term that is about to
-     * begin. With the next grant they hear of the next guard.
+     * Gives back a granted key, because other nodes may expect the dead guard for the coming term. The next grant
+     * announces the new guard.
      */
     private void standAside() throws InterruptedException {
         Singleton run = Highlander.find(key).orElse(null);
@@ -167,7 +166,7 @@ public final class Guards {
         }
     }
 
-    /** The guard that other nodes may ask; null while there is none. Any thread. */
+    /** The guard that other nodes may ask; null while there is none. Safe to call from any thread. */
     public @Nullable Announcement announcement() {
         ListeningGuard present = listening;
         return present == null ? null : present.announcement();

@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A guard that also listens for other nodes: a small JVM, {@link GuardMain}, for all terms of this process. What it listens
- * at is refused when it is dead, which it is after the command, or not at all.
+ * A guard that also listens for other nodes: a small JVM, {@link GuardMain}, for all terms of this process. Its address
+ * refuses connections once it is dead, and it ends only after the command.
  */
 final class ListeningGuard {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    /** Left alone by a JVM that finds them ignored and is told by -Xrs to take no signals. */
+    /** Ignores signals before Java starts. With -Xrs, the JVM leaves them ignored. */
     private static final String IGNORE = "trap '' HUP INT QUIT TERM TSTP TTIN TTOU ALRM USR1; exec \"$@\"";
-    /** It must not die of what it can't have: the command would be without it. */
+    /** Keeps the JVM small. A guard that dies for lack of resources leaves the command unguarded. */
     private static final List<String> SMALL = List.of(
             "-Xrs",
             "-XX:+UseSerialGC",
@@ -35,7 +35,7 @@ final class ListeningGuard {
             "-XX:-UsePerfData",
             "-XX:+DisplayVMOutputToStderr",
             "-Xlog:disable");
-    /** By which the launcher says where the archive of classes is. */
+    /** The system property in which the launcher names the class archive. */
     private static final String ARCHIVE = "highlander.archive";
 
     private final GuardProcess process;
@@ -49,13 +49,13 @@ final class ListeningGuard {
                 environment,
                 builder -> builder.directory(new File("/")), // so that no file system is kept mounted
                 this::answered);
-        var unused = process.ended().thenRun(() -> tell(Guard.KILLED));
+        process.ended().thenRun(() -> tell(Guard.KILLED));
     }
 
     /**
-     * One that listens, and guards nothing yet.
+     * Starts a guard that listens, and guards nothing yet.
      *
-     * @throws IOException with the reason, if there can be none here
+     * @throws IOException with the reason, if the guard can't work here
      */
     static ListeningGuard start(Map<String, String> environment, ListenAddress address)
             throws IOException, InterruptedException {
@@ -75,7 +75,7 @@ final class ListeningGuard {
     private static List<String> words() {
         List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", IGNORE, GuardProcess.NAME));
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.add("-D" + GuardProcess.NAME); // first, where a list of processes still shows it
+        words.add("-D" + GuardProcess.NAME); // first, so that a truncated list of processes still shows it
         words.addAll(SMALL);
         String archive = System.getProperty(ARCHIVE, "");
         if (!archive.isEmpty()) {
@@ -99,13 +99,13 @@ final class ListeningGuard {
         return process.ended();
     }
 
-    /** What other nodes are to know of it; null once it is dead. */
+    /** The announcement for other nodes; null once the guard is dead. */
     @Nullable
     Announcement announcement() {
         return isAlive() ? announcement : null;
     }
 
-    /** For the next term; {@code unheardOf} if another one was announced for it. */
+    /** Returns the guard for the next term. {@code unheardOf} means that another guard was announced for that term. */
     Guard term(boolean unheardOf) {
         OfTerm next = new OfTerm(unheardOf);
         present = next;
@@ -127,7 +127,7 @@ final class ListeningGuard {
         }
     }
 
-    /** It, as far as one term is concerned: what is ordered after that is over would be for the next one. */
+    /** The guard during one term. It drops orders after {@code done}, because they would apply to the next term. */
     private final class OfTerm implements Guard {
         private final CompletableFuture<String> failed = new CompletableFuture<>();
         private final boolean unheardOf;

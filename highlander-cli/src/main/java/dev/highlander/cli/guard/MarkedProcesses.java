@@ -19,15 +19,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The processes that carry a word in {@value #VARIABLE} of their environment: all that a command has started, however far
- * they have gone from it, unless they have put off their environment.
+ * Finds the processes that carry a word in the variable {@value #VARIABLE}. These are all descendants of a command,
+ * including orphans, unless they have cleared their environment.
  */
 final class MarkedProcesses {
     static final String VARIABLE = "HIGHLANDER_GUARD";
 
     private static final Path PROC = Path.of("/proc");
     private static final String LOCKS = "Max file locks ";
-    /** The flag of a thread of the kernel, of which process 2 is the parent. In a container, that is an ordinary process. */
+    /** The flag of a kernel thread. Process 2 is the parent of all kernel threads, except in a container. */
     private static final long OF_KERNEL = 0x200000;
 
     private static final int FLAGS = 6;
@@ -35,31 +35,31 @@ final class MarkedProcesses {
 
     private MarkedProcesses() {}
 
-    /** Whether this system lets processes be found that way. */
+    /** Whether this system shows the environments of processes. */
     static boolean canBeFound() {
         return Files.isReadable(PROC.resolve("self/environ"));
     }
 
     /**
-     * Those whose {@value #VARIABLE} contains {@code word}. A zombie has no environment, so it is none. Nor is a process
-     * for the moment in which it replaces its program: look twice.
+     * The processes whose {@value #VARIABLE} contains {@code word}. Zombies have no environment and are not listed. A
+     * process also has none during an {@code exec}, so look twice.
      */
     static List<ProcessHandle> of(String word) throws IOException {
         return find(process -> carries(process, word));
     }
 
-    /** Those with the mark of {@link PortableEnclosures}, or one that begins with it. Zombies keep theirs. */
+    /** The processes whose mark of {@link PortableEnclosures} begins with {@code mark}. Zombies keep their mark. */
     static List<ProcessHandle> withLimit(String mark) throws IOException {
         return find(process -> {
             try {
                 return limitOfLocks(read(process.resolve("limits"))).startsWith(mark);
             } catch (IOException e) {
-                return false; // it is gone
+                return false; // the process is gone
             }
         });
     }
 
-    /** The soft limit, of the text that the kernel has in {@code limits}. */
+    /** Reads the soft limit of file locks from the text of {@code /proc/PID/limits}. */
     static String limitOfLocks(String limits) {
         int at = limits.indexOf(LOCKS);
         return at < 0 ? "" : limits.substring(at + LOCKS.length()).strip().split("\\s", 2)[0];
@@ -146,7 +146,7 @@ final class MarkedProcesses {
         }
     }
 
-    /** Those of {@code stat}, from the state on. */
+    /** The fields of {@code stat}, from the state on. */
     private static String[] fields(Path process) throws IOException {
         String stat = read(process.resolve("stat"));
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);

@@ -2,11 +2,11 @@ package dev.highlander.cli.guard;
 
 import dev.highlander.supervisor.StopReason;
 
-/** How a command is stopped whose key is lost, and which another node may soon start. */
+/** How to stop a command after its key is lost. Another node may start the command soon. */
 enum OnLoss {
-    /** It is asked to end, and killed at the end of the time that a loss leaves it. */
+    /** Asks the command to end, and kills it when the shortened grace is over. */
     TERM,
-    /** It is killed at once. */
+    /** Kills the command at once. */
     KILL;
 
     boolean killsAtOnce(StopReason why) {

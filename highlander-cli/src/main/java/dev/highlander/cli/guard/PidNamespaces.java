@@ -22,18 +22,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Process id namespaces: the kernel kills all inside when their first process dies, and that dies with the thread of this
- * process that has started it, so even if the guard is killed as well. The command sees other process ids, and only its
- * own processes; an ordinary user's is in a user namespace, where programs can't become another user.
+ * Process id namespaces. The kernel kills a whole namespace when its first process dies. The first process dies with the
+ * thread that started it, so this works even if the guard is killed too.
+ *
+ * <p>The command sees other process ids, and only its own processes. An ordinary user also gets a user namespace, in
+ * which programs can't become another user.
  */
 final class PidNamespaces implements Enclosures {
     /**
-     * It stays the parent of the command and of whatever loses its parent. Its own words are not for the user, such as
-     * that the command was killed.
+     * The script of the first process, which stays the parent of the command and of orphans. Its own messages, such as
+     * "Killed", are hidden from the user.
      */
     private static final String FIRST = "exec 3>&2 2>/dev/null; (exec \"$@\" 2>&3 3>&-); exit $?";
 
-    /** What a thread starts is killed when that thread ends. This one does not end. */
+    /** A thread that never ends, because a namespace is killed when the thread that started it ends. */
     private static final ExecutorService STARTER = Executors.newSingleThreadExecutor(work -> {
         Thread thread = new Thread(work, "highlander-starter");
         thread.setDaemon(true);
@@ -49,9 +51,9 @@ final class PidNamespaces implements Enclosures {
     }
 
     /**
-     * Tried.
+     * Runs a trial command in a namespace.
      *
-     * @throws IOException if there can be none here
+     * @throws IOException if namespaces are unavailable
      */
     static PidNamespaces open(Map<String, String> environment) throws IOException, InterruptedException {
         String setpriv = tool("setpriv", environment);
@@ -79,7 +81,7 @@ final class PidNamespaces implements Enclosures {
         return found.toString();
     }
 
-    /** What went wrong, or nothing. */
+    /** Returns the reason why a trial command failed; empty if it ran. */
     private String tryOut(Map<String, String> environment) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(words(List.of("sh", "-c", "exit 7")))
                 .redirectInput(Redirect.from(new File("/dev/null")))
@@ -111,7 +113,7 @@ final class PidNamespaces implements Enclosures {
         return new Namespace();
     }
 
-    /** That of one command: outside a waiting {@code unshare}, inside the first process, and then the command. */
+    /** The namespace of one command. {@code unshare} waits outside; the first process and the command are inside. */
     private final class Namespace implements Enclosure {
         private volatile @Nullable Process outside;
         private volatile List<ProcessHandle> inside = List.of();
@@ -128,7 +130,7 @@ final class PidNamespaces implements Enclosures {
                         outside = process;
                         return process;
                     } catch (InterruptedException e) {
-                        interrupted = true; // a process that nobody knows would be worse
+                        interrupted = true; // keep waiting, or the process would run unobserved
                     }
                 }
             } catch (ExecutionException e) {
@@ -145,7 +147,7 @@ final class PidNamespaces implements Enclosures {
             return Optional.of("namespace yes");
         }
 
-        /** Its parent may be killed by the guard, and then nothing leads to it. */
+        /** Records the first process now. Nothing leads to it once the guard has killed its parent. */
         @Override
         public void look() {
             Process process = outside;
@@ -154,7 +156,7 @@ final class PidNamespaces implements Enclosures {
             }
         }
 
-        /** At once, since a command that was frozen may write until it is dead. */
+        /** Kills without delay, since a command that was frozen may write until it is dead. */
         @Override
         public void kill() {
             look();
@@ -164,7 +166,7 @@ final class PidNamespaces implements Enclosures {
             }
         }
 
-        /** The first process is the last to go. */
+        /** Lists only the first process, which dies last. */
         @Override
         public Set<ProcessHandle> members() {
             return Set.copyOf(inside.subList(0, Math.min(1, inside.size())));
@@ -174,7 +176,7 @@ final class PidNamespaces implements Enclosures {
             return eldest(started.toHandle());
         }
 
-        /** The later ones have lost their parents. */
+        /** The oldest child. Younger ones are adopted orphans. */
         private static Optional<ProcessHandle> eldest(ProcessHandle parent) {
             return parent.children()
                     .min(Comparator.comparing((ProcessHandle one) ->

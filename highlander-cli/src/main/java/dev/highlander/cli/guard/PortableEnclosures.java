@@ -13,9 +13,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No enclosure, but a mark. The kernel copies the limits of a process to all that it starts, so a number there still tells
- * where a process comes from when it has overwritten its environment, as daemons do that set their title, and has left its
- * parents and its session. The number is the soft limit of file locks, which Linux has ignored since 2.4.25.
+ * Marks processes instead of enclosing them. A process inherits its limits, so a number there identifies the command's
+ * descendants. That works even for a daemon that has overwritten its environment and left its parents and its session.
+ * The number is the soft limit of file locks, which Linux has ignored since 2.4.25.
  *
  * <p>This process bears the mark itself, and the command inherits it. Guards are started without it.
  */
@@ -24,7 +24,7 @@ final class PortableEnclosures implements Enclosures {
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final Path LIMITS_OF_FIRST = Path.of("/proc/1/limits");
     private static final String UNLIMITED = "unlimited";
-    /** Of the outermost highlander; one inside of its command appends digits, so that the outer guard finds them all. */
+    /** The length of the outermost highlander's mark. A nested one appends digits, so the outer guard still finds all. */
     private static final int DIGITS = 12;
 
     private static final int DIGITS_INSIDE = 18; // the number has 64 bits
@@ -55,7 +55,7 @@ final class PortableEnclosures implements Enclosures {
     public synchronized <T> T startGuard(GuardStart<T> guard) throws IOException, InterruptedException {
         if (!mark.isEmpty()) {
             mark = "";
-            boolean unused = setLimit(before);
+            setLimit(before);
         }
         T started = guard.start();
         String next = nextMark();
@@ -63,7 +63,7 @@ final class PortableEnclosures implements Enclosures {
         return started;
     }
 
-    /** Any shorter text would be the beginning of others' marks. */
+    /** Checks the length too, because a shorter text would match the marks of other commands. */
     static boolean isMark(String text) {
         return text.matches("[1-9][0-9]*") && (text.length() == DIGITS || text.length() == DIGITS_INSIDE);
     }
@@ -81,7 +81,7 @@ final class PortableEnclosures implements Enclosures {
         return digits.toString();
     }
 
-    /** Of this process; Java can't do that itself. */
+    /** Sets the limit of this process with {@code prlimit}, since Java can't. */
     private boolean setLimit(String value) {
         String own = Long.toString(ProcessHandle.current().pid());
         try {
@@ -92,10 +92,7 @@ final class PortableEnclosures implements Enclosures {
         }
     }
 
-    /**
-     * Everybody may read the limits of any process, unless {@code /proc} is mounted with {@code hidepid}. That does not matter
-     * where nothing can become another user.
-     */
+    /** Warns if {@code hidepid} hides the limits of other users' processes, unless no process here can change its user. */
     @Override
     public Optional<String> remark() {
         return !Files.isReadable(LIMITS) || Files.isReadable(LIMITS_OF_FIRST) || keepsUser()

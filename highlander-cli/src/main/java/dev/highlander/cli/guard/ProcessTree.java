@@ -9,8 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * A command and all that it has started: what descends from it, what carries its word in the environment, and what is in
- * its enclosure.
+ * A command with all processes that it has started: its descendants, the carriers of its cookie, and the members of its
+ * enclosure.
  */
 final class ProcessTree {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
@@ -24,7 +24,7 @@ final class ProcessTree {
     private final Enclosure enclosure;
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
 
-    /** @param process as {@code enclosure} has started it */
+    /** @param process the process that {@code enclosure} has started */
     ProcessTree(String name, Process process, String cookie, Enclosure enclosure) {
         this.name = name;
         this.process = process;
@@ -40,7 +40,7 @@ final class ProcessTree {
         return process;
     }
 
-    /** The program of the command, as long as it runs. In some enclosures it is there a moment later. */
+    /** The command's own process, while it runs. Waits briefly, because some enclosures start it a moment later. */
     Optional<ProcessHandle> command() {
         Optional<ProcessHandle> command = enclosure.command(process);
         for (int look = 0; command.isEmpty() && process.isAlive() && look < LOOKS; look++) {
@@ -50,7 +50,7 @@ final class ProcessTree {
         return command.filter(MarkedProcesses::lives);
     }
 
-    /** To each, and to parents first, so that a shell does not start its next command when the present one dies. */
+    /** Signals each process, parents first, so that a shell does not start its next command when the present one dies. */
     void ask(Consumer<ProcessHandle> how) {
         Set<ProcessHandle> rest = rest();
         Set<ProcessHandle> keepers = enclosure.keepers(process);
@@ -63,9 +63,9 @@ final class ProcessTree {
     }
 
     void kill() {
-        enclosure.kill(); // first: it needs no look at what there is
+        enclosure.kill(); // first, because it needs no search
         if (enclosure.listsAll()) {
-            process.destroyForcibly(); // nor does the command itself, where its children are found without it
+            process.destroyForcibly(); // safe now: the enclosure finds the orphans
             members().forEach(ProcessHandle::destroyForcibly); // before environments are read, which can take long
         }
         Set<ProcessHandle> rest = rest();
@@ -77,13 +77,13 @@ final class ProcessTree {
         try {
             return enclosure.members();
         } catch (IOException | RuntimeException e) {
-            return Set.of(); // looked for again, and told of then
+            return Set.of(); // rest() lists them again, and logs the error
         }
     }
 
     /**
-     * Whether highlander has started it beside the command, such as a script, which inherits its mark. Process 1 also gets the
-     * children of who has died, so there it can't be told.
+     * Whether highlander itself has started the process, such as a script, which inherits the mark. As process 1,
+     * highlander also adopts orphans and can't tell them apart.
      */
     private boolean isBeside(ProcessHandle member) {
         ProcessHandle self = ProcessHandle.current();
@@ -119,13 +119,14 @@ final class ProcessTree {
     }
 
     /**
-     * What lives of it, but for the process that was started; where that can't be found out, what lived when it could, and
-     * that process: not nothing. Those without the word are found as long as they descend from a known process.
+     * The living processes of the tree, except the one that was started. If the search fails, returns the last known ones
+     * and the started one, so that the tree never seems empty. Processes without the cookie are found while they descend
+     * from a known one.
      */
     Set<ProcessHandle> rest() {
         synchronized (known) {
             try {
-                // Java finds them by the number of their parent, which belongs to somebody else once that is gone.
+                // Java finds descendants by their parent's process id, which may be reused once the parent is dead.
                 if (process.isAlive()) {
                     process.descendants().forEach(known::add);
                 }

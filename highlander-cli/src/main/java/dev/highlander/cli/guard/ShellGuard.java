@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A guard of one term that is a shell beside this process: {@code guard.sh}, where the orders are described. */
+/** A guard for one term that runs in a shell. {@code guard.sh} implements the orders. */
 final class ShellGuard implements Guard {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final String SCRIPT = script();
@@ -20,7 +20,7 @@ final class ShellGuard implements Guard {
     private final AtomicBoolean done = new AtomicBoolean();
 
     private ShellGuard(Map<String, String> environment) throws IOException {
-        // In an argument, the script would fill a screen of whoever lists the processes.
+        // The script goes in a variable. As an argument it would fill the screen of ps.
         this.process = GuardProcess.start(
                 List.of("/bin/sh", "-c", "eval \"$GUARD\"", GuardProcess.NAME),
                 environment,
@@ -30,7 +30,7 @@ final class ShellGuard implements Guard {
                         failed.complete(line);
                     }
                 });
-        var unused = process.ended().thenRun(() -> {
+        process.ended().thenRun(() -> {
             if (!done.get()) {
                 failed.complete(KILLED);
             }
@@ -56,13 +56,13 @@ final class ShellGuard implements Guard {
     }
 
     /**
-     * A new one, that has tried its tools and guards nothing yet.
+     * Starts a guard that has tested its tools and guards nothing yet.
      *
-     * @throws IOException if there can be none here
+     * @throws IOException if the guard can't work here
      */
     static ShellGuard start(Map<String, String> environment) throws IOException, InterruptedException {
         ShellGuard guard = new ShellGuard(environment);
-        String unused = guard.process.awaitAble();
+        guard.process.awaitAble();
         LOG.log(Level.INFO, "Commands are guarded by process {0}, a shell.", guard.process);
         return guard;
     }

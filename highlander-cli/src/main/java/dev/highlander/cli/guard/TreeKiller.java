@@ -14,9 +14,9 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Kills a command with all it has started, for a guard in a JVM of its own; by the same means as {@code guard.sh}. */
+/** Kills a command with all its processes, for the guard in a JVM. It uses the same means as {@code guard.sh}. */
 final class TreeKiller {
-    /** What is about to replace its program shows no environment for a moment, so it is looked for again. */
+    /** A process shows no environment during an {@code exec}, so an empty search is repeated. */
     private static final int EMPTY_LOOKS = 3;
 
     private static final int HASTY_LOOKS = 20;
@@ -29,7 +29,7 @@ final class TreeKiller {
 
     private TreeKiller() {}
 
-    /** The first use of code costs milliseconds, which a command would go on for. */
+    /** Runs the code once in advance. Its first use takes milliseconds, in which a command would go on. */
     static void rehearse() {
         kill(
                 new KillTarget(
@@ -46,13 +46,13 @@ final class TreeKiller {
     }
 
     /**
-     * Returns when nothing of it is left.
+     * Returns when all processes of the target are dead.
      *
-     * @param known what {@link #inside} has found of its namespace while the command ran
+     * @param known the processes that {@link #inside} found in the namespace while the command ran
      */
     static void kill(KillTarget target, List<ProcessHandle> known) {
         Set<ProcessHandle> killed = new LinkedHashSet<>(killCommand(target, known));
-        boolean unused = killGroup(target);
+        killGroup(target);
         int empty = 0;
         for (int looks = 0; empty < EMPTY_LOOKS; looks++) {
             boolean found = killCarriers(target, killed);
@@ -69,8 +69,8 @@ final class TreeKiller {
     }
 
     /**
-     * Before anything is looked for, since the command may write until it is dead. Only where nothing else leads to what it has
-     * started are its children looked for, as long as it lives. Returns those children, or what is known of its namespace.
+     * Kills the command before any search, since it may write until it is dead. Its descendants are listed first only if
+     * no group or mark leads to them. Returns these descendants, or the known processes of the namespace.
      */
     private static List<ProcessHandle> killCommand(KillTarget target, List<ProcessHandle> known) {
         ProcessHandle command = target.command().isPresent()
@@ -92,9 +92,9 @@ final class TreeKiller {
     }
 
     /**
-     * The first process of a namespace, and then its children, of which the command is one. This adds to what was {@code known}
-     * before. {@code outside} is the parent of the first process, and is asked only until that is known: its number may be
-     * another's later.
+     * Completes {@code known} with the first process of a namespace, and then its children, which include the command.
+     * {@code outside} is the parent of the first process. It is used only until that process is known, because its id may
+     * be reused later.
      */
     static List<ProcessHandle> inside(@Nullable ProcessHandle outside, List<ProcessHandle> known) {
         List<ProcessHandle> inside = new ArrayList<>(known);
@@ -108,16 +108,16 @@ final class TreeKiller {
     }
 
     /**
-     * Kills a namespace: the command at once, since it may write until it is dead, and then what needs a look. All inside die with
-     * the first process, but its children would write until it is gone, so they are killed as well.
+     * Kills a namespace: first the command, since it may write until it is dead, then the processes that need a search.
+     * All die with the first process, but its children would write until then, so they are killed directly.
      *
-     * @param inside as {@link #inside} returns it
+     * @param inside the result of {@link #inside}
      */
     static void killNamespace(@Nullable ProcessHandle outside, List<ProcessHandle> inside) {
         for (int i = inside.size() - 1; i > 0; i--) {
             inside.get(i).destroyForcibly();
         }
-        if (!inside.isEmpty() && inside.get(0).isAlive()) { // else its number, and the children, may be another's
+        if (!inside.isEmpty() && inside.get(0).isAlive()) { // the id of a dead process may be reused
             children(inside.get(0)).forEach(ProcessHandle::destroyForcibly);
             inside.get(0).destroyForcibly();
         }
@@ -145,12 +145,15 @@ final class TreeKiller {
         }
     }
 
-    /** Whether all that the command has started is found without its parents. */
+    /** Whether a control group or a mark finds the command's orphans. */
     private static boolean isHeld(KillTarget target) {
         return target.group() != null || !target.mark().isEmpty();
     }
 
-    /** With what descends from them, where nothing else leads to it. Adds them to {@code killed}. */
+    /**
+     * Kills the carriers of the mark or the cookie, and their descendants unless the target is held. Adds them to
+     * {@code killed}.
+     */
     private static boolean killCarriers(KillTarget target, Set<ProcessHandle> killed) {
         try {
             Set<ProcessHandle> carriers = new LinkedHashSet<>(withLimit(target));
@@ -164,11 +167,11 @@ final class TreeKiller {
             return !carriers.isEmpty();
         } catch (IOException e) {
             LockSupport.parkNanos(PAUSE_NANOS);
-            return true; // not to be taken for nobody
+            return true; // a failed search must not count as an empty one
         }
     }
 
-    /** The wrapper bears the mark as well; while it lives, it is the parent of this process. */
+    /** The marked processes, without highlander. It bears the mark too, and is the guard's parent while it lives. */
     private static List<ProcessHandle> withLimit(KillTarget target) throws IOException {
         if (target.mark().isEmpty()) {
             return List.of();
@@ -179,7 +182,7 @@ final class TreeKiller {
         return marked;
     }
 
-    /** Returns whether anything was in there. */
+    /** Returns whether the group had any process. */
     private static boolean killGroup(KillTarget target) {
         String group = target.group();
         if (group == null) {
@@ -203,7 +206,7 @@ final class TreeKiller {
         }
     }
 
-    /** The wrapper is in the group for the moment in which it starts the command, and is not meant. */
+    /** Moves highlander out of the group, where it is while it starts the command. */
     private static void moveOut(OptionalLong wrapper, Path group) throws IOException {
         if (wrapper.isPresent()) {
             String pid = Long.toString(wrapper.getAsLong());
@@ -214,7 +217,7 @@ final class TreeKiller {
         }
     }
 
-    /** Gives the control group back, if there is one. */
+    /** Removes the control group, if there is one. */
     static void tidy(KillTarget target) {
         String group = target.group();
         if (group != null) {

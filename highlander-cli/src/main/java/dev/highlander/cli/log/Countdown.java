@@ -6,8 +6,8 @@ import java.time.Duration;
 /**
  * The wait between the grant of a key and the start of the command.
  *
- * @param from when it began, in {@link System#nanoTime()}
- * @param length how long it takes
+ * @param from the start of the wait, in {@link System#nanoTime()}
+ * @param length the length of the wait
  */
 public record Countdown(long from, Duration length) {
     private static final String WHY = "an earlier holder's command may still run";
@@ -20,7 +20,7 @@ public record Countdown(long from, Duration length) {
                 : "settling, since " + WHY + ": starting in " + (nanos + 999_999_999L) / 1_000_000_000L + " s";
     }
 
-    /** The line where none can be rewritten. */
+    /** The single line for a stream that is not a terminal. */
     String announcement() {
         return "settling for " + DurationText.of(length) + ", since " + WHY + " for that long";
     }

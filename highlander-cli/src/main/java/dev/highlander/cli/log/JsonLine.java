@@ -30,7 +30,7 @@ public final class JsonLine {
         return of(fields);
     }
 
-    /** Fields that are neither null, of the type {@code long}, truth values nor maps are written as texts. */
+    /** Writes null, {@code Long}, {@code Boolean} and maps as their JSON types, and all other values as strings. */
     public static String of(Map<String, ? extends @Nullable Object> fields) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {

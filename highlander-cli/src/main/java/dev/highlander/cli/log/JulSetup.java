@@ -6,12 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.logging.LogManager;
 
 /**
- * Sets {@code java.util.logging} up, which the Postgres driver logs with, to hand everything on to Logback; in the place
- * of the JDK's own file, which would have it write to standard error by itself. Made by {@link LogManager}, if and when
- * somebody logs that way.
+ * Sends {@code java.util.logging}, which the Postgres driver uses, to Logback. The JDK's default would write to standard
+ * error directly. {@link LogManager} creates this class at its first use.
  */
 public final class JulSetup {
-    /** The property by which {@link LogManager} finds this. */
+    /** The system property that names this class for {@link LogManager}. */
     static final String PROPERTY = "java.util.logging.config.class";
 
     public JulSetup() throws IOException {

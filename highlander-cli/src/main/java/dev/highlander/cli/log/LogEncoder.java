@@ -11,7 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes what is logged as one line, and a stack trace below it or inside of it. */
+/** Writes a log event as one line. A stack trace follows the line in text, and is a field in JSON. */
 final class LogEncoder extends EncoderBase<ILoggingEvent> {
     private static final byte[] NOTHING = {};
 
@@ -40,7 +40,7 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
 
     private static String text(ILoggingEvent event) {
         if (event.getLoggerName().equals(Logging.REQUESTS) && event.getLevel() == Level.INFO) {
-            return "highlander: " + event.getFormattedMessage(); // like the account of the run, to which it belongs
+            return "highlander: " + event.getFormattedMessage(); // same form as the narrator's lines
         }
         return DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
                         .withZone(Logging.ZONE)

@@ -9,12 +9,12 @@ import java.util.Map;
 public enum LogFormat {
     /** For people. */
     TEXT,
-    /** One JSON object a line, whatever it is about. */
+    /** One JSON object a line, for every message. */
     JSON;
 
     private static final String OURSELVES = "highlander";
 
-    /** A line of highlander itself, without its end; {@code details} are for programs only. */
+    /** Formats a message of highlander itself, without a line end. Only JSON shows the {@code details}. */
     public String line(String level, String message, Map<String, ?> details) {
         return this == TEXT
                 ? OURSELVES + ": " + message

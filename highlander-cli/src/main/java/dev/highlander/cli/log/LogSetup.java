@@ -13,11 +13,11 @@ import ch.qos.logback.core.spi.FilterReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets Logback up, which finds this by service loading, when the first logger is made. In code, since reading a
- * configuration file would take a good part of the time in which a node is to contend.
+ * Configures Logback, which loads this service with the first logger. A configuration file would noticeably delay the
+ * node's first claim.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
-    /** Lines; more are lost, if nobody reads standard error: who logs must not wait for that. */
+    /** The most lines in the queue. Further lines are dropped, so that logging never blocks on standard error. */
     private static final int MOST_WAITING = 4096;
 
     private static final int LAST_LINES_MILLIS = 500;
@@ -54,19 +54,22 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.addAppender(behind);
         Level level = Level.toLevel(Logging.chosenLevel());
         root.setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.WARN : level);
-        // What a user must know is told by the command itself, in its own words; this is for those who ask for more.
+        // The narrator tells users all that they must know. The library's log appears only with -v.
         context.getLogger("dev.highlander").setLevel(level);
         context.getLogger(Logging.REQUESTS).setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.INFO : level);
-        context.getLogger("org.jgroups").setLevel(level); // what it warns of is told by the lock service, once
+        context.getLogger("org.jgroups").setLevel(level); // the lock service already reports JGroups' warnings, once
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** The remedy for a child that ignores its kill is for programmers. The account of the run tells people, if it lasts. */
+    /**
+     * The library's remedy for an ignored kill is meant for programmers. The narrator reports such a child if it stays
+     * stuck.
+     */
     static boolean isToldOtherwise(ILoggingEvent event) {
         return event.getMessage().contains(" ignored its kill. ");
     }
 
-    /** Waits a little for what is still to be written; nothing is logged after that. */
+    /** Waits briefly for the queued lines. Nothing is logged afterwards. */
     public static void end() {
         AsyncAppender present = queue;
         if (present != null) {

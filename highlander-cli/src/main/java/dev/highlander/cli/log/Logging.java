@@ -6,16 +6,16 @@ import java.util.TimeZone;
 import picocli.CommandLine.Option;
 
 /**
- * What is logged on standard error, and how. The loggers are set up when the first of them is made, from system
- * properties, so {@link #configure()} comes before anything that logs.
+ * The options for the log on standard error. The first logger reads them from system properties, so call
+ * {@link #configure()} before anything logs.
  */
 public final class Logging {
     private static final String LEVEL = "highlander.log.level";
     private static final String FORMAT = "highlander.log.format";
-    /** Of what SLF4J has to say of itself, such as that two threads began to log at once. */
+    /** The level of SLF4J's own messages, such as the warning that two threads began to log at once. */
     private static final String INTERNAL = "slf4j.internal.verbosity";
 
-    /** Logs what other nodes and operators ask of this one. */
+    /** The logger for requests of other nodes and operators. */
     static final String REQUESTS = "dev.highlander.requests";
 
     static final ZoneId ZONE = ZoneId.systemDefault();
@@ -52,7 +52,7 @@ public final class Logging {
         System.setProperty(INTERNAL, "ERROR");
         System.setProperty(JulSetup.PROPERTY, JulSetup.class.getName());
         if (format == LogFormat.JSON) {
-            // Else the JVM would write it by itself, on many lines.
+            // The JVM would otherwise print the exception itself, on many lines.
             Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> System.getLogger("dev.highlander.cli")
                     .log(Level.ERROR, "A thread has ended by a bug: " + thread.getName(), thrown));
         }

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes for people on standard error, on a thread of its own: whoever reads it may be slow, and neither the lock service
- * nor the command must be held up by that.
+ * Writes messages for people to standard error. It has its own thread, because a slow reader must not block the lock
+ * service or the command.
  */
 public final class Narrator implements AutoCloseable {
     private static final String ERASE_LINE = "\r\033[K";
@@ -22,16 +22,16 @@ public final class Narrator implements AutoCloseable {
     private final boolean terminal;
     private final LogFormat format;
     private final Map<String, ?> always;
-    /** The key: several runs may write to one log. */
+    /** Names the key, because several runs may write to one log. */
     private final String prefix;
 
     private final ScheduledThreadPoolExecutor thread;
 
-    // Of that thread.
+    // Only the narrator's thread uses these fields.
     private @Nullable Future<?> ticks;
     private boolean lineOpen;
 
-    /** {@code always} are details of every line. */
+    /** Every JSON line carries the fields of {@code always}. */
     public Narrator(PrintStream err, boolean terminal, LogFormat format, Map<String, ?> always) {
         this.err = err;
         this.terminal = terminal && format == LogFormat.TEXT;
@@ -55,7 +55,7 @@ public final class Narrator implements AutoCloseable {
         say(text, Map.of());
     }
 
-    /** {@code details} are for programs that read this. */
+    /** Only JSON lines show the {@code details}. */
     public void say(String text, Map<String, ?> details) {
         thread.execute(() -> {
             Map<String, Object> all = new LinkedHashMap<>(always);
@@ -65,17 +65,22 @@ public final class Narrator implements AutoCloseable {
         });
     }
 
-    /** Runs {@code work} on this thread after that time, unless this is closed by then. */
+    /** Runs {@code work} on the narrator's thread after {@code time}, unless the narrator is closed by then. */
     public void after(Duration time, Runnable work) {
         var unused = thread.schedule(work, time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Runs {@code work} on this thread after {@code first}, and then every {@code next}, until it is cancelled. */
+    /**
+     * Runs {@code work} on the narrator's thread after {@code first}, and then every {@code next}, until it is cancelled.
+     */
     public Future<?> every(Duration first, Duration next, Runnable work) {
         return thread.scheduleAtFixedRate(work, first.toMillis(), next.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Shows how much is left: each second on a terminal, else once; nothing at all if it ends within {@code first}. */
+    /**
+     * Shows the remaining time: each second on a terminal, otherwise once. A wait shorter than {@code first} is not
+     * shown.
+     */
     public void countDown(Countdown countdown, Duration first) {
         thread.execute(() -> {
             stopTicking();
@@ -113,14 +118,14 @@ public final class Narrator implements AutoCloseable {
         }
     }
 
-    /** Waits a little for what is still to be written. */
+    /** Waits briefly for the queued lines. */
     @Override
     public void close() {
         endCountdown();
         thread.shutdown();
         boolean interrupted = Thread.interrupted();
         try {
-            boolean unused = thread.awaitTermination(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            thread.awaitTermination(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             interrupted = true;
         } finally {

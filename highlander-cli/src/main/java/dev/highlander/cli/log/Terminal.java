@@ -22,7 +22,7 @@ public final class Terminal {
         return kind != null && !kind.equals("dumb");
     }
 
-    /** Java tells of standard input and output only, and only together. Without a /proc the answer is no. */
+    /** Asks /proc, because Java can only test standard input and output together. Without /proc the answer is false. */
     private static boolean isTerminal(Path descriptor) {
         try {
             String target = Files.readSymbolicLink(descriptor).toString();

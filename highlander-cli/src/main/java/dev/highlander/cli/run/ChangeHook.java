@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs the script of {@code --on-change} when the command has come up on this node, before it counts as ready, and when it has
- * ended, before the key is released. So a script can tell others where the command is, and never names two nodes. A script that
- * could not do so may ask to be repeated.
+ * Runs the script of {@code --on-change} after the command has started, before it counts as ready. Runs it again after
+ * the command has ended, before the key is released. So a script can publish where the command runs, and never names two
+ * nodes. A script that fails may ask to be repeated.
  */
 public final class ChangeHook {
     static final String CHANGE = "HIGHLANDER_CHANGE";
@@ -48,7 +48,7 @@ public final class ChangeHook {
     private final Narrator narrator;
     /** The number of changes so far. */
     private final AtomicInteger changes = new AtomicInteger();
-    /** One script after the other. */
+    /** Runs the scripts one after the other. */
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
         Thread made = new Thread(work, "highlander-on-change");
         made.setDaemon(true);
@@ -61,12 +61,12 @@ public final class ChangeHook {
         this.narrator = narrator;
     }
 
-    /** Nothing runs here yet. An earlier highlander on this machine may have been killed before it could say so. */
+    /** Reports {@code waiting}. An earlier highlander on this machine may have been killed before it reported the end. */
     void begin(Key key, String node) {
         var unused = tell(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"));
     }
 
-    /** {@code start}, with the script at both ends. */
+    /** Wraps {@code start} so that the script runs after the start and after the end. */
     public TermStart around(TermStart start) {
         return term -> new FollowedChild(start.start(term), new FollowedChild.Follower() {
             @Override
@@ -124,7 +124,7 @@ public final class ChangeHook {
                     narrator.say("the script of --on-change ended with status " + AGAIN + ": repeating it every "
                             + PAUSE_SECONDS + " s until it ends with another");
                 }
-                // After close the thread takes nothing more.
+                // After close(), the executor rejects the repetition.
                 CompletableFuture.delayedExecutor(PAUSE_SECONDS, TimeUnit.SECONDS, thread)
                         .execute(() -> {
                             if (change == changes.get()) {
@@ -145,7 +145,7 @@ public final class ChangeHook {
     void close() {
         thread.shutdown();
         try {
-            boolean unused = thread.awaitTermination(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS);
+            thread.awaitTermination(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

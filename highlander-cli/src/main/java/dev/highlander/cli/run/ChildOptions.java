@@ -153,7 +153,7 @@ public final class ChildOptions implements Settings.Aware {
         return readyWhen != null;
     }
 
-    /** Refuses what is out of range, and what has no meaning together unless it was given in another place. */
+    /** Refuses values out of range, and options that contradict each other unless one outranks the other. */
     private void check() {
         try {
             var unused = shutdown();
@@ -173,9 +173,9 @@ public final class ChildOptions implements Settings.Aware {
     }
 
     /**
-     * The start of {@code words}.
+     * Prepares the launch of the command {@code words}.
      *
-     * @throws FailedException if they can't be run here, or an option contradicts another one
+     * @throws FailedException if the command can't be run here, or an option contradicts another one
      */
     public Launch launch(List<String> words, Map<String, String> environment) {
         check();
@@ -184,7 +184,7 @@ public final class ChildOptions implements Settings.Aware {
             withheld.addAll(CREDENTIALS);
         }
         try {
-            var unused = Command.of(words.toArray(new String[0])); // it checks them
+            var unused = Command.of(words.toArray(new String[0])); // checks the words
             Program.check(words.get(0), environment);
             return new Launch(
                     words,
@@ -210,7 +210,7 @@ public final class ChildOptions implements Settings.Aware {
         return script().map(script -> new ChangeHook(script, launch, narrator));
     }
 
-    /** {@code start}, for a child that counts as started when it is ready. */
+    /** Wraps {@code start} so that the child counts as started only when it is ready. */
     public TermStart untilReady(TermStart start, Launch launch) {
         ReadyWhen when = readyWhen;
         if (when == null) {

@@ -23,7 +23,7 @@ final class ControllingTerminal {
                     fields[5].equals(fields[2]),
                     fields[3].equals(Long.toString(ProcessHandle.current().pid())));
         } catch (IOException | RuntimeException e) {
-            return new State(false, false, false); // not on this system
+            return new State(false, false, false); // this system has no /proc
         }
     }
 
@@ -31,15 +31,15 @@ final class ControllingTerminal {
         return hadOne;
     }
 
-    /** Whether what it sends has gone to the command as well, which is in the same process group. */
+    /** Whether the terminal's signals also reach the command, which is in the same process group. */
     boolean hasForeground() {
         State now = read();
         return now.exists && now.foreground;
     }
 
     /**
-     * Whether it was there and is gone, and this process was told so together with the command. The kernel tells the
-     * session's leader alone, and all others when that ends.
+     * Whether the terminal is gone, and the command got the HUP too. The kernel first signals only the session's leader,
+     * and all other processes when the leader ends.
      */
     boolean isHungUp() {
         State now = read();

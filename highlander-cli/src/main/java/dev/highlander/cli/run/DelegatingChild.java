@@ -6,7 +6,7 @@ import dev.highlander.supervisor.StopReason;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A command that counts as started, or as ended, at another time than its process. All else is up to the command. */
+/** A command that counts as started, or as ended, at another time than its process. All other calls are delegated. */
 abstract class DelegatingChild implements Child {
     final Child command;
 

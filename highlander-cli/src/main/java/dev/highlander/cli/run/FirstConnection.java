@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether to give up on a lock service that could not be used yet. Once it could, nothing is given up any more,
- * however long an outage lasts.
+ * Decides whether to give up on a lock service that has not been usable yet. After the first success, no outage ends the
+ * run.
  */
 public final class FirstConnection {
-    /** Refusals that may be over when a server is back, or when others have left: worth waiting for. */
+    /** Refusals that may end when a server is back or other nodes have left, and so are worth waiting for. */
     private static final Set<String> PASSING = Set.of(
             "IN_RECOVERY",
             "READ_ONLY",
@@ -28,14 +28,14 @@ public final class FirstConnection {
             "NOTIFY_QUEUE_FULL",
             "LEDGER_NOT_KEPT");
 
-    /** A peer cluster's: the system does not give this node the address that it is to listen at. */
+    /** The code of a peer cluster whose node can't listen at its address. */
     private static final String NO_ADDRESS = "CANNOT_JOIN";
 
     /**
-     * Why it is given up.
+     * The decision to give up.
      *
-     * @param status to exit with
-     * @param message for the user, empty if the problem itself says it all
+     * @param status the exit status
+     * @param message for the user; empty if the problem needs no addition
      */
     record GivenUp(int status, String message) {}
 
@@ -48,7 +48,7 @@ public final class FirstConnection {
         this.limit = limit;
     }
 
-    /** From now on the time counts. */
+    /** Starts the timeout. */
     void begin() {
         if (!limit.isZero()) {
             CompletableFuture.delayedExecutor(limit.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
@@ -75,7 +75,6 @@ public final class FirstConnection {
         return refusal.problem().map(Problem::code).filter(PASSING::contains).isPresent();
     }
 
-    /** The time is over. */
     void timeOut() {
         Problem problem = last;
         decided.complete(Optional.of(new GivenUp(
@@ -87,7 +86,7 @@ public final class FirstConnection {
                         + " --connect-timeout more time, or 0 to try for ever.")));
     }
 
-    /** Completes, always normally and once: with nothing when the lock service can be used. */
+    /** Completes once, and always normally. The result is empty if the lock service can be used. */
     CompletionStage<Optional<GivenUp>> decided() {
         return decided;
     }

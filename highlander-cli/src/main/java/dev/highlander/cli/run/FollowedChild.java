@@ -10,19 +10,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command with something to do when it has come up, and when it has ended. It counts as started, and as ended, when
- * that is done. After a kill that has a few seconds. Once the key is lost, nothing waits for it: what runs then is not
- * the command.
+ * A command with extra work after its start and after its end. It counts as started, or as ended, when that work is done.
+ * After a kill the work gets a few seconds. After a loss of the key nothing waits for it, since the command itself is
+ * dead.
  */
 final class FollowedChild extends DelegatingChild {
-    /** The work at both ends of a command. The stages complete always, and normally. */
+    /** The work at both ends of a command. The stages always complete, and never exceptionally. */
     interface Follower {
         /** The command has come up. */
         default CompletionStage<?> started() {
             return CompletableFuture.completedFuture(null);
         }
 
-        /** The command has ended; {@code asked} is why it was asked to, if it was. */
+        /** The command has ended. {@code asked} is the reason of the stop, if it was stopped. */
         CompletionStage<?> ended(Exit exit, Optional<StopReason> asked);
     }
 
@@ -37,19 +37,19 @@ final class FollowedChild extends DelegatingChild {
 
     FollowedChild(Child command, Follower follower) {
         super(command);
-        var unused = command.started().thenCompose(up -> follower.started()).thenRun(() -> {
+        command.started().thenCompose(up -> follower.started()).thenRun(() -> {
             if (!command.ended().toCompletableFuture().isDone()) {
                 started.complete(null);
             }
         });
-        var unusedToo = command.ended().whenComplete((exit, thrown) -> {
+        command.ended().whenComplete((exit, thrown) -> {
             if (thrown != null) {
                 ended.completeExceptionally(thrown);
             } else {
-                // Composed, so that a follower which throws holds up nothing either.
+                // Composed, so that a follower that throws does not block the end.
                 var followed = CompletableFuture.completedFuture(exit)
                         .thenCompose(end -> follower.ended(end, Optional.ofNullable(asked)));
-                var unusedAsWell = CompletableFuture.anyOf(followed, timeIsUp)
+                var unused = CompletableFuture.anyOf(followed, timeIsUp)
                         .whenComplete((done, failed) -> ended.complete(exit));
             }
         });
@@ -75,7 +75,7 @@ final class FollowedChild extends DelegatingChild {
     public void kill(StopReason why) {
         asked(why);
         super.kill(why);
-        var unused = command.ended()
+        command.ended()
                 .thenRunAsync(
                         () -> timeIsUp.complete(null),
                         CompletableFuture.delayedExecutor(SECONDS_AFTER_KILL, TimeUnit.SECONDS));

@@ -6,8 +6,8 @@ import dev.highlander.lock.Condition.Phase;
 import java.util.Optional;
 
 /**
- * Whether a node is well: it runs its command, or could. A standby is; one that its lock service refuses, or that has been
- * without it for long, is not. Times are nanoseconds of one clock; used by one thread at a time.
+ * Decides whether a node is healthy: it runs its command, or could. A node is unhealthy if its lock service refuses it,
+ * or has been unreachable for long. Times are nanoseconds of one clock. Not thread-safe.
  */
 final class Health {
     private final long patienceNanos;
@@ -28,7 +28,7 @@ final class Health {
             apartSinceNanos = now;
         }
         reached = next.isReached();
-        // Until it is reached: it is connecting again and again in between.
+        // A refusal lasts until the service is reached, although the phase changes with each attempt.
         refused = !reached && (refused || next.phase() == Phase.REFUSED);
     }
 
@@ -36,7 +36,7 @@ final class Health {
         return present;
     }
 
-    /** What is wrong; empty if it is well. */
+    /** The reason why the node is unhealthy; empty if it is healthy. */
     Optional<String> complaint(State state, long now) {
         if (state == State.STUCK) {
             return Optional.of("the command has not ended although it was killed");

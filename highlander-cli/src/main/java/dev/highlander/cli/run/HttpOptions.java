@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option that has a run answer how it is. */
+/** The option {@code --http}. */
 public final class HttpOptions {
     @Option(
             names = "--http",
@@ -42,9 +42,9 @@ public final class HttpOptions {
     }
 
     /**
-     * What answers, if that is wanted. It says so.
+     * Opens the server and announces its address; returns null without {@code --http}.
      *
-     * @throws FailedException if the address can't be had
+     * @throws FailedException if the address is unavailable
      */
     @Nullable
     public StatusServer open(Narrator narrator) {

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * together take little memory, and the oldest connection makes room for a new one.
  */
 final class HttpPort {
-    /** Each takes a descriptor, and without one highlander can't tell the guard that the command may run on. */
+    /** Each connection takes a descriptor. Without a free one, highlander can't extend the guard's deadline. */
     static final int MOST_CONNECTIONS = 64;
 
     private static final long LONGEST_EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long LOOK_MILLIS = 1000;
-    /** After an error in accepting, such as too many open files. */
+    /** The pause after a failed accept, for example with too many open files. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final class Client {
@@ -90,7 +90,7 @@ final class HttpPort {
         return clients.iterator().next();
     }
 
-    /** One in each round, so that a request is read before later connections push it out. */
+    /** Accepts one connection a round, so that a request is read before later connections push it out. */
     private void accept() throws IOException {
         SocketChannel channel = server.accept();
         if (channel != null) {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Finds out whether another node holds the key, or a standstill forbids it, for a run that does not want to wait. */
+/** Implements {@code --if-free}: finds out whether another node holds the key, or a standstill forbids the run. */
 final class IfFree {
     private enum Found {
         NOTHING,
@@ -26,18 +26,21 @@ final class IfFree {
 
     private static final long LOOK_MILLIS = 100;
     private static final long PATIENCE_SECONDS = 10;
-    /** An answer that names this node is about its own grant, of which it hears at once; else another has the same name. */
+    /**
+     * A holder with this node's name is usually its own new grant. After this many looks, it is another node of the same
+     * name.
+     */
     private static final int SAME_NAME_LOOKS = 10;
 
     private final AtomicReference<Found> found = new AtomicReference<>(Found.NOTHING);
     private final CompletableFuture<String> taken = new CompletableFuture<>();
 
-    /** Completes with the reason why the key can't be had, after which nothing is started any more; maybe never. */
+    /** Completes with the reason why the key is unavailable, if it ever is. No command starts afterwards. */
     CompletableFuture<String> taken() {
         return taken;
     }
 
-    /** {@code start}, unless it was decided meanwhile that the key is another's. */
+    /** Wraps {@code start} so that nothing starts once the run has given up. */
     TermStart around(TermStart start) {
         return term -> {
             if (found.getAndUpdate(known -> known == Found.TAKEN ? known : Found.FREE) == Found.TAKEN) {
@@ -89,7 +92,7 @@ final class IfFree {
         try {
             return locks.holder(key).toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty(); // asked again
+            return Optional.empty(); // the next look asks again
         }
     }
 }

@@ -12,20 +12,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The signals that this process was started to ignore. The command ignores them too, as it would without highlander: systemd
- * has PIPE ignored, and {@code nohup} HUP.
+ * The signals that were ignored when this process started. The command ignores them too, as it would without highlander.
+ * For example, systemd ignores PIPE, and {@code nohup} ignores HUP.
  */
 final class IgnoredSignals {
-    /** From the launcher, in the form of {@code SigIgn} in {@code /proc/PID/status}. */
+    /** The launcher passes the signals in this variable, in the form of {@code SigIgn} in {@code /proc/PID/status}. */
     static final String VARIABLE = "HIGHLANDER_IGNORED_SIGNALS";
 
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final String LINE = "SigIgn:";
 
-    /** By their numbers on Linux. A process can't ignore the others, or must not. */
+    /** The numbers of the signals on Linux. A process can't ignore the other signals, or must not. */
     private static final Map<String, Integer> NUMBERS = new LinkedHashMap<>();
 
-    /** A JVM has handlers for these, and what it starts has the default again. */
+    /** The JVM installs handlers for these signals, so its child processes get the default action. */
     private static final List<String> TAKEN_BY_JAVA = List.of("QUIT", "USR2", "PIPE", "CHLD", "XFSZ");
 
     static {
@@ -47,13 +47,13 @@ final class IgnoredSignals {
         this.mask = mask;
     }
 
-    /** Without the launcher, those that the JVM has left alone. */
+    /** Reads the launcher's variable. Without it, finds only the signals that the JVM has left alone. */
     static IgnoredSignals find(Map<String, String> environment) {
         String hex = environment.getOrDefault(VARIABLE, "");
         try {
             return new IgnoredSignals(Long.parseUnsignedLong(hex.isEmpty() ? own() : hex.strip(), 16));
         } catch (IOException | NumberFormatException e) {
-            return new IgnoredSignals(0); // not on this system
+            return new IgnoredSignals(0); // this system has no /proc
         }
     }
 
@@ -72,13 +72,15 @@ final class IgnoredSignals {
     }
 
     /**
-     * The words that start a command which ignores the same signals. They differ only where Java has reset one, and where the
-     * {@code env} of this system can ignore signals (GNU coreutils 8.31).
+     * Prefixes {@code command} with {@code env}, to ignore the signals that Java has reset. Returns the command unchanged
+     * if there are none, or if {@code env} lacks that option of GNU coreutils 8.31.
      */
     List<String> before(List<String> command, Map<String, String> environment) {
         String lost = TAKEN_BY_JAVA.stream().filter(this::contains).collect(Collectors.joining(","));
         Optional<Path> env = Program.find("env", environment);
-        if (lost.isEmpty() || env.isEmpty() || command.get(0).indexOf('=') >= 0) { // env would take it for a variable
+        if (lost.isEmpty()
+                || env.isEmpty()
+                || command.get(0).indexOf('=') >= 0) { // env would take the name for a variable
             return command;
         }
         List<String> words = new ArrayList<>(List.of(env.get().toString(), "--ignore-signal=" + lost, "--"));

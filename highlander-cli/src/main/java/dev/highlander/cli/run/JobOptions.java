@@ -28,9 +28,9 @@ public final class JobOptions {
     private @Nullable Duration oncePer;
 
     /**
-     * Refuses what contradicts it.
+     * Refuses options that contradict {@code --once-per}.
      *
-     * @param ledgerKept whether this node keeps the ledger, beside which runs are remembered
+     * @param ledgerKept whether this node keeps the ledger, beside which runs are recorded
      */
     public void check(boolean ledgerKept, ChildOptions child) {
         if (oncePer != null && !ledgerKept) {

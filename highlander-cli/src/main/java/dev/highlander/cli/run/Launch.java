@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares the process of a command: its words, its standard streams, and what it must not know. */
+/** Prepares the process of a command: its arguments, its standard streams, and its environment. */
 public final class Launch {
     /**
-     * The launcher changes variables for highlander's own JVM, and puts the command's value here: of {@code JAVA_TOOL_OPTIONS},
-     * say. An empty value stands for no variable.
+     * The prefix under which the launcher saves a variable that it changes for highlander's JVM, such as
+     * {@code JAVA_TOOL_OPTIONS}. An empty value means that the variable was not set.
      */
     private static final String GIVEN = "HIGHLANDER_GIVEN_";
 
@@ -30,11 +30,11 @@ public final class Launch {
     private volatile @Nullable OutputTap tap;
 
     /**
-     * For one command, which may be started again and again.
+     * Describes one command, which may be started many times.
      *
-     * @param process what is started for {@code words}, and becomes their program
+     * @param process the program and arguments to start: {@code words}, perhaps behind a prefix
      * @param withheld the variables that are not handed on
-     * @param lineAwaited a text that its output is searched for; empty for none
+     * @param lineAwaited a text to search for in the command's output; empty for none
      */
     Launch(List<String> words, List<String> process, Set<String> withheld, String lineAwaited) {
         this.words = List.copyOf(words);
@@ -60,7 +60,7 @@ public final class Launch {
         return builder;
     }
 
-    /** For a program beside the command, with the same streams and variables. */
+    /** Prepares a helper program, with the command's streams and variables. */
     ProcessBuilder prepareTool() {
         ProcessBuilder builder = new ProcessBuilder().inheritIO();
         Map<String, String> variables = builder.environment();
@@ -71,7 +71,7 @@ public final class Launch {
         return builder;
     }
 
-    /** As Java writes the environment of a process. */
+    /** The charset in which Java writes the environment of a process. */
     private static Charset ofSystem() {
         return Charset.forName(System.getProperty("native.encoding", "UTF-8"));
     }
@@ -100,7 +100,7 @@ public final class Launch {
         }
     }
 
-    /** {@code given} is the environment that it was started with. */
+    /** Records that {@code process} has started with the environment {@code given}. */
     public void started(Process process, Map<String, String> given) {
         environment = Map.copyOf(given);
         if (awaitsLine()) {
@@ -111,12 +111,12 @@ public final class Launch {
         }
     }
 
-    /** That of the command that was started last. */
+    /** The environment of the command that was started last. */
     Map<String, String> environment() {
         return environment;
     }
 
-    /** Returns when what it has written is written, or nothing was taken of it for that long. */
+    /** Waits until the command's output is copied, at most for {@code patienceNanos}. */
     void drain(long patienceNanos) {
         OutputTap last = tap;
         if (last != null) {

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Looks for bytes within a line of a stream that comes in pieces. */
 final class LineSearch {
-    /** With a character for each byte, whatever the encoding. */
+    /** The text to find, with one character for each byte, whatever the encoding. */
     private final String text;
     /** The end of the stream so far, in which the text may have begun. */
     private String end = "";

@@ -18,7 +18,7 @@ final class MetricsPage {
         metrics = HighlanderMetrics.of(registry, locks);
     }
 
-    /** Has to hear of the singleton from its beginning. */
+    /** The listener must be added before the singleton starts. */
     SingletonListener listener() {
         return metrics;
     }

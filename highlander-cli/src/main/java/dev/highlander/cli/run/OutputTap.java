@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 final class OutputTap {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final long POLL_NANOS = 2_000_000L;
-    /** About two seconds. What a dead command has left in its pipe is read in far less, even on a busy machine. */
+    /** About two seconds. A dead command's pipe is emptied in far less, even on a busy machine. */
     private static final int POLLS_WHILE_READING = 1000;
 
     private final InputStream from;
@@ -37,9 +37,9 @@ final class OutputTap {
 
     private void copy() {
         byte[] buffer = new byte[8192];
-        try (from) { // closed when nobody takes it any more, so that the command hears of it as it would without us
+        try (from) { // close when the reader has gone, so that the command sees a broken pipe
             for (int length = read(buffer); length >= 0; length = read(buffer)) {
-                // Before it is written: whoever reads slowly does not hold up what waits for the line.
+                // Search before writing, so that a slow reader does not delay readiness.
                 if (!seen.isDone() && search.isIn(buffer, length)) {
                     seen.complete(null);
                 }
@@ -60,14 +60,14 @@ final class OutputTap {
         return length;
     }
 
-    /** Completes when a line with the text has come; maybe never. */
+    /** Completes when a line with the text appears, if one ever does. */
     CompletionStage<Void> seen() {
         return seen;
     }
 
     /**
-     * Returns when what the command has written is written, or nothing of it was taken for {@code patienceNanos}. Not
-     * when the stream ends: a process that nobody knows of may hold it open for ever.
+     * Waits until the command's output is copied, at most for {@code patienceNanos}. It does not wait for the end of the
+     * stream, because an unknown process may hold it open for ever.
      */
     void drain(long patienceNanos) {
         long end = System.nanoTime() + patienceNanos;
@@ -79,7 +79,7 @@ final class OutputTap {
         }
     }
 
-    /** As long as it takes, for those who have the time of {@link #drain(long)}. */
+    /** A patience for {@link #drain(long)} that never runs out. */
     static long forEver() {
         return TimeUnit.DAYS.toNanos(365);
     }

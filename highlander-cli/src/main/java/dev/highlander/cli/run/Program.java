@@ -26,13 +26,13 @@ public final class Program {
     public static final long START_SECONDS = 60;
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    /** Of Linux. */
+    /** Linux reads no more of a script's first line. */
     private static final int LONGEST_FIRST_LINE = 256;
 
     private Program() {}
 
     /**
-     * Returns if {@code name} can be run, as far as can be seen.
+     * Checks that {@code name} is an executable program.
      *
      * @throws FailedException with the status that a shell would end with
      */
@@ -51,7 +51,7 @@ public final class Program {
         throw found ? notExecutable(name) : notFound(name);
     }
 
-    /** The system says of a script without its interpreter that the script is not there. */
+    /** Names a missing interpreter. The system would report the script itself as missing. */
     private static void checkInterpreter(String name, Path file) {
         String line = firstLine(file);
         if (!line.startsWith("#!")) {
@@ -75,11 +75,11 @@ public final class Program {
         try (InputStream in = Files.newInputStream(file)) {
             return new String(in.readNBytes(LONGEST_FIRST_LINE), StandardCharsets.UTF_8).split("\n", 2)[0];
         } catch (IOException e) {
-            return ""; // may be run, and not be read
+            return ""; // a program may be executable without being readable
         }
     }
 
-    /** A tool of the PATH that this user may run. */
+    /** Finds a tool in the PATH that this user may run. */
     public static Optional<Path> find(String tool, Map<String, String> environment) {
         return places(tool, environment).stream()
                 .map(Program::path)
@@ -87,7 +87,7 @@ public final class Program {
                 .findFirst();
     }
 
-    /** Whether a tool that needs no environment ends well within that time. Nobody hears what it says. */
+    /** Runs a tool without an environment, and discards its output. Returns whether it succeeded within {@code seconds}. */
     public static boolean succeeds(List<String> words, long seconds) {
         ProcessBuilder builder =
                 new ProcessBuilder(words).redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);

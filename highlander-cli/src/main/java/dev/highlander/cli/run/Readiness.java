@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Waits until a command that was just started is ready; one for each start. */
+/** Waits until a command is ready. Each start has its own instance. */
 final class Readiness {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final long POLL_NANOS = 100_000_000L;
@@ -21,7 +21,7 @@ final class Readiness {
 
     private final ReadyWhen when;
     private final Launch launch;
-    /** The one script that is run at this moment, if one is. */
+    /** The script that runs at this moment, if any. */
     private volatile @Nullable Process checking;
 
     Readiness(ReadyWhen when, Launch launch) {
@@ -29,13 +29,13 @@ final class Readiness {
         this.launch = launch;
     }
 
-    /** Completes {@code ready} as soon as the command is; gives up when {@code ready} is completed by somebody else. */
+    /** Completes {@code ready} as soon as the command is ready. Gives up when other code completes {@code ready}. */
     void await(String name, CompletableFuture<Boolean> ready) {
         if (when instanceof ReadyWhen.Line) {
             launch.tap().ifPresent(tap -> tap.seen().thenRun(() -> ready.complete(true)));
             return;
         }
-        // Once, not for each script: a command may take hours to come up, and all of its scripts would be remembered.
+        // Register once, not for each script: a start may take hours, and the callbacks would pile up.
         var unused = ready.thenRun(this::callOff);
         Time.system().fork(name + "-ready", () -> poll(ready));
     }
@@ -74,7 +74,9 @@ final class Readiness {
         return false;
     }
 
-    /** With the command's environment, so that it dies with the command's other processes, and knows what they know. */
+    /**
+     * Runs the script with the command's environment, so that it sees the same variables and is killed with the command.
+     */
     private boolean succeeds(ReadyWhen.Check check, CompletableFuture<Boolean> ready) throws IOException {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", check.script())
                 .redirectOutput(Redirect.DISCARD)
@@ -85,7 +87,7 @@ final class Readiness {
         process.getOutputStream().close();
         checking = process;
         if (ready.isDone()) {
-            callOff(); // who completed it may have looked before
+            callOff(); // the callback may have run before checking was set
         }
         try {
             if (process.waitFor(CHECK_SECONDS, TimeUnit.SECONDS)) {

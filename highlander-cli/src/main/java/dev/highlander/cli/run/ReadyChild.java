@@ -12,8 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A command that counts as started when it is ready. If it is not in time, it is stopped as it would be otherwise, and has
- * failed.
+ * A command that counts as started when it is ready. If it is not ready in time, it gets an orderly stop and has failed.
  */
 final class ReadyChild extends DelegatingChild {
     static final class NotReadyException extends Exception {
@@ -27,7 +26,7 @@ final class ReadyChild extends DelegatingChild {
     private final String name;
     private final Duration limit;
     private final Duration grace;
-    /** True when it is ready, false when it will not be any more. */
+    /** Completes with true when the command is ready, and with false when it never will be. */
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
     private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -35,9 +34,9 @@ final class ReadyChild extends DelegatingChild {
     private volatile boolean late;
 
     /**
-     * One that runs.
+     * Wraps a running command.
      *
-     * @param limit how long it may take until it is ready; zero for ever
+     * @param limit how long the command may take to get ready; zero for ever
      * @param grace how long it then may take to stop
      */
     ReadyChild(Child command, String name, Readiness readiness, Duration limit, Duration grace) {

@@ -3,27 +3,27 @@ package dev.highlander.cli.run;
 import dev.highlander.cli.input.PrintableText;
 import java.util.Optional;
 
-/** What shows that a command has come up. */
+/** The sign that a command is ready. */
 sealed interface ReadyWhen {
     /**
-     * A line of its standard output.
+     * A line of the command's standard output.
      *
-     * @param text is in it
+     * @param text a part of the line
      */
     record Line(String text) implements ReadyWhen {}
 
     /**
      * A port that accepts connections.
      *
-     * @param host where; empty for this machine
-     * @param number of the port
+     * @param host the host; empty for this machine
+     * @param number the port number
      */
     record Port(String host, int number) implements ReadyWhen {}
 
     /**
-     * A command that ends with status 0.
+     * A script that ends with status 0.
      *
-     * @param script for the shell
+     * @param script the text for {@code sh -c}
      */
     record Check(String script) implements ReadyWhen {}
 

@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * One {@code highlander run}, from the first claim of its key to the end of its command.
  *
- * <p>A signal that ends the JVM stops the command first, and waits until it is dead: the key of a command that lives is
- * never given back. The exit status is then the command's, too.
+ * <p>A signal that ends the JVM stops the command first, and waits until it is dead. The key is never released while the
+ * command lives. The exit status is then the command's, too.
  */
 public final class Run {
     /** In JDK 17 {@code error=2, No such file or directory}, later {@code error: 2 (No such file or directory)}. */
     private static final Pattern EXEC_FAILURE = Pattern.compile("error[=:] ?([0-9]+)[, (]+([^)]*)");
 
     private static final String NO_SUCH_FILE = "2";
-    /** After a signal, a slow reader of the command's last output does not hold this up for longer. */
+    /** The longest wait, after a signal, for a slow reader of the command's last output. */
     private static final long LAST_OUTPUT_NANOS = 5_000_000_000L;
 
     private final Locks locks;
@@ -57,14 +57,14 @@ public final class Run {
     private @Nullable Singleton singleton;
 
     /**
-     * How it is run.
+     * The settings of a run.
      *
-     * @param child what becomes of the command when it ends
-     * @param job whether to wait for the key
-     * @param hook what tells others of the command, if anything does
-     * @param recorder what remembers the runs, if anything does
+     * @param child says what happens when the command ends
+     * @param job says whether to wait for the key
+     * @param hook runs the script of {@code --on-change}, if there is one
+     * @param recorder records the runs, if there is a table for them
      * @param manager hears that this node is up
-     * @param address where other nodes can call the command; null if nowhere
+     * @param address the address at which other nodes can call the command; null for none
      */
     public record Options(
             ChildOptions child,
@@ -87,7 +87,7 @@ public final class Run {
         this.narrator = narrator;
     }
 
-    /** Has {@code server} answer how this run is. */
+    /** Makes {@code server} show the state of this run. */
     public void answerAt(StatusServer server, Namespace namespace) {
         StatusPage shown = new StatusPage(
                 new StatusPage.Facts(
@@ -154,12 +154,12 @@ public final class Run {
             return null;
         }
         RunNarrator account = new RunNarrator(narrator, locks, key, launch.program(), options.child.awaitsReady());
-        // REPORT, whatever the lease: a process can't ignore SIGKILL, it can only be late to obey; and halting this JVM
-        // would not make it obey sooner, but leave it without anyone who sees it dead.
+        // REPORT, whatever the lease: a process can't ignore SIGKILL, it can only die late. Halting this JVM would not
+        // speed that up, and nothing would be left to confirm the death.
         Highlander highlander = Highlander.with(locks)
                 .whenStuck(WhenStuck.REPORT)
                 .backoff(options.child.backoff())
-                .standAside(Duration.ZERO) // the key is free in each pause: who else wants it, has it by then
+                .standAside(Duration.ZERO) // the key is free during each backoff, so a standby gets it anyway
                 .withoutShutdownHook();
         if (options.address != null) {
             highlander = highlander.address(options.address);
@@ -197,7 +197,7 @@ public final class Run {
 
     private void hear(Condition condition, RunNarrator account, FirstConnection firstConnection) {
         synchronized (conditions) {
-            if (!gaveUp) { // what an attempt that is called off says comes too late
+            if (!gaveUp) { // ignore late reports of the cancelled attempt
                 account.condition(condition);
             }
             if (page != null) {
@@ -224,7 +224,7 @@ public final class Run {
         try {
             started.close();
         } catch (StuckChildException e) {
-            // The account has told so. It has been sent SIGKILL, so it ends when the kernel lets it.
+            // The narrator has reported this. The command got SIGKILL, and ends when the kernel lets it.
         }
         Exit exit = started.closed().toCompletableFuture().join();
         end(exit, LAST_OUTPUT_NANOS);
@@ -262,7 +262,7 @@ public final class Run {
                 + "; the key is released";
     }
 
-    /** Empty when no command has run. */
+    /** The exit status for {@code exit}; empty if no command has run. */
     static OptionalInt status(Exit exit) {
         if (exit.cause().orElse(null) instanceof AlreadyDoneException) {
             return OptionalInt.of(ExitStatus.OK);
@@ -274,7 +274,7 @@ public final class Run {
         Matcher failure =
                 EXEC_FAILURE.matcher(exit.cause().map(Throwable::getMessage).orElse(""));
         if (!failure.find()) {
-            return ExitStatus.SYSTEM; // it did not come to that: no guard, say, or no thread
+            return ExitStatus.SYSTEM; // the start failed earlier, for example for lack of a guard or a thread
         }
         return failure.group(1).equals(NO_SUCH_FILE) ? ExitStatus.NOT_FOUND : ExitStatus.NOT_EXECUTABLE;
     }

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Tells how a run goes: each change of state, what stands in the way, and who holds the key meanwhile. */
+/** Reports the course of a run: each change of state, each problem, and the holder of the key. */
 final class RunNarrator implements SingletonListener {
-    /** What is over sooner is not worth a line. */
+    /** A state that ends sooner is not worth a line. */
     private static final Duration BRIEF = Duration.ofMillis(300);
 
     private static final Duration ASK_AGAIN = Duration.ofSeconds(10);
@@ -45,7 +45,7 @@ final class RunNarrator implements SingletonListener {
         this(narrator, locks, key, program, awaitsReady, Duration.ofSeconds(5));
     }
 
-    /** @param stuckPatience how long after the core calls the command stuck people are told */
+    /** @param stuckPatience how long the command must stay stuck before that is reported */
     RunNarrator(Narrator narrator, Locks locks, Key key, String program, boolean awaitsReady, Duration stuckPatience) {
         this.stuckPatience = stuckPatience;
         this.awaitsReady = awaitsReady;
@@ -63,7 +63,7 @@ final class RunNarrator implements SingletonListener {
         enter(transition.to(), transition.reason(), term, details(transition));
     }
 
-    /** Of a command that ended by itself, and is run again. */
+    /** Reports the end of a command that will be restarted. */
     private void tellEnd(Transition transition) {
         if (transition.to() == State.STANDBY) {
             Throwable cause = transition.cause().orElse(null);
@@ -91,7 +91,7 @@ final class RunNarrator implements SingletonListener {
         return details;
     }
 
-    /** The first state; the transitions come from then on. */
+    /** Enters the first state, unless a transition came earlier. */
     synchronized void begin() {
         if (state == State.CLOSED) {
             enter(State.STANDBY, Reason.STOPPED, "", Map.of());
@@ -123,7 +123,7 @@ final class RunNarrator implements SingletonListener {
         }
     }
 
-    /** On a busy machine a killed process takes a while to end. */
+    /** Runs after a delay, because a killed process takes a while to end on a busy machine. */
     private synchronized void tellStuck(Map<String, ?> details) {
         if (state == State.STUCK) {
             boolean mayRunElsewhere = lost || locks.condition().phase() != Phase.READY;
@@ -149,7 +149,7 @@ final class RunNarrator implements SingletonListener {
     }
 
     private void settle() {
-        // Tells people how long it takes; when the command starts is decided elsewhere.
+        // The countdown only informs the user. The lock service decides when the command starts.
         locks.guarantee().lease().ifPresent(lease -> {
             Duration length = Duration.ofNanos(lease.settle());
             narrator.countDown(new Countdown(System.nanoTime(), length), BRIEF);
@@ -178,7 +178,7 @@ final class RunNarrator implements SingletonListener {
             var unused = locks.holder(key).whenComplete((holder, unreachable) -> {
                 if (holder != null) {
                     heard(holder);
-                } // else the condition tells why
+                } // after a failure, the condition reports the reason
             });
         }
     }
@@ -200,7 +200,7 @@ final class RunNarrator implements SingletonListener {
                         .orElse("");
     }
 
-    /** Each problem once, until it is over or another one comes. */
+    /** Reports each problem once, and reports its end. */
     synchronized void condition(Condition condition) {
         Problem present = condition.problem().orElse(null);
         if (present != null && !present.equals(problem)) {

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers in the database how the runs of a command end, and leaves out a run that {@code --once-per} finds unnecessary. With
- * that option the key is kept until a success is written: the next holder has to find it.
+ * Records in the database how the runs of a command end, and skips a run that {@code --once-per} makes unnecessary. With
+ * that option the key is kept until a success is written, because the next holder must find it.
  */
 public final class RunRecorder {
     /** An earlier run has succeeded, so there is nothing to do. */
@@ -45,7 +45,7 @@ public final class RunRecorder {
     private final @Nullable Duration oncePer;
     private final String program;
     private final Narrator narrator;
-    /** The last one that is written, or will not be. */
+    /** Completes when the latest record is written or given up. */
     private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
     /** @param oncePer the time in which one success is enough; null if each run is wanted */
@@ -56,7 +56,7 @@ public final class RunRecorder {
         this.narrator = narrator;
     }
 
-    /** {@code start}, with a note of how the child ends. */
+    /** Wraps {@code start} so that the child's end is recorded. */
     public TermStart around(TermStart start) {
         return term -> {
             Instant began = oncePer == null ? null : beginUnlessDone(term, oncePer);
@@ -64,10 +64,13 @@ public final class RunRecorder {
         };
     }
 
-    /** The server's time. Without an answer nothing may start, so this asks until the start is called off. */
+    /**
+     * Returns the server's time if no run has succeeded within {@code window}. Nothing may start without an answer, so
+     * this retries until the start is cancelled.
+     */
     private Instant beginUnlessDone(Term term, Duration window)
             throws AlreadyDoneException, ExecutionException, InterruptedException {
-        var unused = written.get(); // this node's own success, if its key was lost before that was written
+        var unused = written.get(); // wait for this node's own success, if the key was lost before it was written
         boolean told = false;
         while (true) {
             try {
@@ -89,7 +92,7 @@ public final class RunRecorder {
         }
     }
 
-    /** Waits a little for what is still to be written. */
+    /** Waits briefly for the last record. */
     void close() {
         var unused = written.completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
     }

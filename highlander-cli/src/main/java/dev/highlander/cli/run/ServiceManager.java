@@ -12,16 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * systemd, as far as it waits for messages of this process: that it is up, where a unit has {@code Type=notify}, and that it
- * is alive, where a unit has {@code WatchdogSec=}. A standby is up. {@code systemd-notify} sends the messages, because Java has
- * no datagrams for Unix sockets.
+ * Sends systemd the messages that it waits for: "ready" for {@code Type=notify}, and "alive" for {@code WatchdogSec=}. A
+ * standby counts as ready. {@code systemd-notify} sends the messages, because Java has no datagrams for Unix sockets.
  */
 public final class ServiceManager {
     private static final String SOCKET = "NOTIFY_SOCKET";
     private static final String WATCHDOG = "WATCHDOG_USEC";
     private static final String SOCKETS = "LISTEN_FDS";
 
-    /** Meant for the process that systemd has started. A command that obeyed them would speak for highlander. */
+    /** The variables that systemd means for highlander. A command that used them would speak for highlander. */
     static final Set<String> VARIABLES =
             Set.of(SOCKET, WATCHDOG, "WATCHDOG_PID", SOCKETS, "LISTEN_PID", "LISTEN_PIDFDID", "LISTEN_FDNAMES");
 
@@ -32,7 +31,7 @@ public final class ServiceManager {
     private final Narrator narrator;
     private boolean told;
 
-    /** Says at once if something of systemd does not reach the command. */
+    /** Warns at once if systemd passes sockets, which do not reach the command. */
     public ServiceManager(Map<String, String> environment, Narrator narrator) {
         this.environment = environment;
         this.narrator = narrator;
@@ -84,8 +83,7 @@ public final class ServiceManager {
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD);
         try {
-            // It waits until systemd has read the message: systemd must find the sender's unit before the sender is
-            // gone.
+            // The tool waits until systemd has read the message, because systemd must find the unit of a living sender.
             Process process = builder.start();
             int status = process.waitFor();
             LOG.log(Level.DEBUG, "{0} {1} ended with status {2}.", TOOL, message, status);

@@ -9,12 +9,11 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Decides what becomes of a signal to this process. TERM and the first INT are orderly stops; a second INT kills the
- * command. All others are the command's as long as one runs. Without one they are of no interest to anybody, but HUP of a terminal,
- * which ends this process. Elsewhere HUP means "reload", and a standby has nothing to reload.
+ * Handles the signals to this process. TERM and the first INT are orderly stops; a second INT kills the command. All
+ * other signals go to the running command. Without a command they are ignored, except that a terminal's HUP ends this
+ * process. Elsewhere HUP means "reload", and a standby has nothing to reload.
  *
- * <p>A terminal sends its signals to all processes in its foreground, so to the command as well: those are not sent a
- * second time.
+ * <p>A terminal signals all processes in its foreground, including the command. Such signals are not sent a second time.
  */
 public final class SignalForwarder {
     private static final int HUP = 1;
@@ -25,7 +24,7 @@ public final class SignalForwarder {
     public enum StopSignal {
         TERM,
         INT,
-        /** A terminal has sent it the same signal as this process. */
+        /** The terminal has already sent the signal to the command. */
         SENT
     }
 
@@ -66,8 +65,7 @@ public final class SignalForwarder {
     }
 
     /**
-     * Signals to this process are handled so from now on, unless it was started to ignore them; {@code running} is the command,
-     * if one runs.
+     * Installs handlers for all signals that were not ignored at the start. {@code running} supplies the running command.
      */
     public static void install(Supplier<Optional<Target>> running, Map<String, String> environment) {
         ControllingTerminal terminal = new ControllingTerminal();
@@ -81,7 +79,7 @@ public final class SignalForwarder {
         }
     }
 
-    /** Those that it decides on. The stop signals of terminals only where there is no terminal, whose job control they are. */
+    /** The signals to handle. TTIN and TTOU are left to the terminal's job control, if there is a terminal. */
     static List<String> signals(boolean withTerminal) {
         List<String> all =
                 new ArrayList<>(List.of("TERM", "INT", "HUP", "USR1", "USR2", "ALRM", "WINCH", "URG", "PWR"));

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The signals of the operating system, which Java has no public interface for: caught, and sent. */
+/** Catches and sends signals of the operating system, for which Java has no public API. */
 public final class Signals {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
 
@@ -15,8 +15,8 @@ public final class Signals {
     private Signals() {}
 
     /**
-     * Has {@code handler} called for each signal of that name, on a thread of its own. Nothing happens where this JVM or
-     * this system has no such signal, or where whoever started this process has it ignored, as {@code nohup} does.
+     * Calls {@code handler} on a new thread for each signal of that name. Does nothing if the JVM or the system lacks the
+     * signal, or if it was ignored at the start, as under {@code nohup}.
      */
     static void handle(String name, Consumer<String> handler) {
         try {
@@ -44,12 +44,12 @@ public final class Signals {
         }
     }
 
-    /** Sends a signal to all that {@code targets} names. */
+    /** Sends a signal to each process that {@code targets} supplies. */
     public static void send(String name, Consumer<Consumer<ProcessHandle>> targets) {
         List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", "kill -s \"$0\" \"$@\"", name));
         targets.accept(one -> words.add(Long.toString(one.pid())));
         if (words.size() > 4) {
-            boolean unused = Program.succeeds(words, PATIENCE_SECONDS); // not if one of them has ended
+            Program.succeeds(words, PATIENCE_SECONDS); // fails if one of the processes has ended
         }
     }
 }

@@ -18,14 +18,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How a run is, in JSON; made of what happens, without asking anybody. */
+/** The state of a run, as JSON. It is built from events, and needs no I/O. */
 final class StatusPage implements SingletonListener {
     private static final long LEASES_APART = 3;
 
     /**
-     * What does not change.
+     * The facts of a run that never change.
      *
-     * @param lease of the lock service; empty where a key can't be lost
+     * @param lease the lease of the lock service; empty if a key can't be lost
      */
     record Facts(String key, String namespace, String node, String program, Optional<Lease> lease) {}
 
@@ -38,7 +38,7 @@ final class StatusPage implements SingletonListener {
     private long starts;
     private Supplier<Optional<Standstill>> standstill = Optional::empty;
 
-    /** {@code clock} is {@link System#nanoTime()}, or stands for it. */
+    /** {@code clock} is {@link System#nanoTime()}, or a substitute in tests. */
     StatusPage(Facts facts, LongSupplier clock, Instant now) {
         this.facts = facts;
         this.clock = clock;
@@ -57,7 +57,7 @@ final class StatusPage implements SingletonListener {
         }
     }
 
-    /** {@code of} gives what keeps this node from running the command. */
+    /** {@code of} supplies the standstill that keeps this node from running the command. */
     synchronized void standstill(Supplier<Optional<Standstill>> of) {
         standstill = of;
     }

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Answers by HTTP how a run is. It changes nothing, and has nothing to tell that is secret. */
+/** Serves the state of a run by HTTP. It changes nothing, and shows no secret. */
 public final class StatusServer {
     private static final String OK = "200 OK";
     private static final String UNAVAILABLE = "503 Service Unavailable";
@@ -38,7 +38,7 @@ public final class StatusServer {
         this.port = port;
     }
 
-    /** From now on it answers that it is starting. */
+    /** Opens the port. The server answers "starting" until {@link #show} is called. */
     static StatusServer open(InetSocketAddress address) throws IOException {
         StatusServer made = new StatusServer(new HttpPort(address));
         made.port.serve(request -> made.answer(request).bytes(!request.method().equals("HEAD")));
@@ -49,13 +49,13 @@ public final class StatusServer {
         pages = new Pages(status, metrics);
     }
 
-    /** Where it really listens. */
+    /** The URL at which the server listens, with the actual port. */
     String address() {
         return "http://" + shown(port.address());
     }
 
     static String shown(InetSocketAddress address) {
-        // Else all addresses together would be shown as one of IPv6.
+        // Java would show the wildcard address in its IPv6 form.
         String host = address.getAddress().isAnyLocalAddress()
                 ? "0.0.0.0"
                 : address.getAddress().getHostAddress();

@@ -1,10 +1,10 @@
-# The guard of a command: the last to die of what highlander starts. It reads orders from standard input, a line each,
-# and tells on standard output what it did; when the input ends without "done", or the time comes that it was given and
-# not given anew, it kills whatever carries the cookie in its environment or the mark in its limits, and whatever is in the
-# command's control group or process id namespace where it has one, until nothing is left.
+# The guard of a command, which outlives all other processes that highlander starts. It reads orders from standard input,
+# one a line, and answers on standard output. It kills the command when the input ends without "done", or when the last
+# deadline passes. It then kills every process with the cookie in its environment or the mark in its limits, and every
+# process in the command's control group or process id namespace, until none is left. The "wrapper" is highlander itself.
 #
-# It writes no file, so that it can do with a file system that is read-only.
-# POSIX, and of the tools: grep -z, sleep with fractions, and awk if there is one. Times are hundredths of a second of
+# It writes no file, so it works on a read-only file system.
+# It needs a POSIX shell, grep -z, sleep with fractions, and awk if there is one. Times are hundredths of a second of
 # /proc/uptime, a clock that goes on while the machine is suspended.
 #
 # A shell ends when it can't start a process, and a command may have taken all that there may be. So "command eval" starts
@@ -14,7 +14,7 @@ trap '' HUP INT QUIT TERM TSTP TTIN TTOU PIPE ALRM USR1 USR2
 cd /
 set -f
 
-# There may be one decimal, or none: containers of LXC have an uptime of their own.
+# Sets now to the uptime. In an LXC container it may have one decimal, or none.
 now() {
   if read -r now now_idle </proc/uptime; then
     now_decimals=${now#"${now%%.*}"}
@@ -37,8 +37,8 @@ nap() {
   command eval 'sleep "$(($1 / 100)).${nap_rest#"${nap_rest%??}"}" >/dev/null'
 }
 
-# Calls $1 with a pattern for the numbers of all processes; of a tenth of them at a time, where all are too many for one
-# command line. For a subshell, which ends if that does not help either.
+# Calls $1 with a pattern for all process ids, or for a tenth at a time if they overflow a command line. Run it in a
+# subshell, because it exits if a tenth overflows too.
 each() {
   set +f
   "$1" '[0-9]*'
@@ -109,7 +109,7 @@ children_of() {
   each stats_of | awk -v root="$1" '{ pid = $1; sub(/^.*\) /, ""); if ($2 == root) print pid }'
 }
 
-# The wrapper bears the mark as well, and is not meant.
+# Kills the marked processes, except the wrapper, which bears the mark too.
 kill_marked() {
   all_marked=
   command eval 'all_marked=$(each marked_of)'
@@ -131,7 +131,7 @@ lives() {
   esac
 }
 
-# Sets children to those of $1. Where the kernel lists them that takes no other process, each of which costs time.
+# Sets children to the child processes of $1. It prefers the kernel's list, because starting a tool costs time.
 find_children() {
   children=
   if [ -e "/proc/$$/task/$$/children" ]; then
@@ -147,7 +147,7 @@ find_children() {
   fi
 }
 
-# Adds $1, and what it has started and not left alone, to tree; parents first.
+# Adds $1 and its descendants to tree, parents first.
 add_tree() {
   tree="$tree $1"
   find_children "$1"
@@ -166,7 +166,7 @@ populated() {
   return 1
 }
 
-# The wrapper is in the group for the moment in which it starts the command, and is not meant.
+# Kills the control group. The wrapper is in it while it starts the command, so it is moved out first.
 kill_group() {
   if [ -z "$group" ] || ! populated; then
     return 1
@@ -196,15 +196,15 @@ await_end() {
 # In a namespace, the child of the command's process is the first one: all others die with it, and it is the last to go.
 find_first() {
   if ! lives "$command"; then
-    first= # its number may be another's
+    first= # its process id may be reused
   elif [ -z "$first" ]; then
     find_children "$command"
     first=$children
   fi
 }
 
-# First of all, and without a look around, since the command may write until it is dead. Only where nothing else leads to
-# what it has started are its children looked for, as long as it lives.
+# Kills the command before any search, since it may write until it is dead. Its descendants are listed first only if no
+# group or mark leads to them.
 kill_command() {
   if [ -z "$command" ]; then
     return
@@ -230,8 +230,8 @@ kill_command() {
   fi
 }
 
-# Again after an empty pass: what is about to replace its program shows no environment for a moment. What descends from those
-# found is looked for where nothing else leads to it.
+# Kills until three passes in a row find nothing, because a process shows no environment during an exec. Without a group
+# or a mark, it also kills the descendants of each process that it finds.
 sweep() {
   kill_command
   kill_group
@@ -262,7 +262,7 @@ sweep() {
       sweep_empty=0
       sweep_passes=$((sweep_passes + 1))
       if [ $sweep_passes -gt 20 ]; then
-        nap $((sweep_passes < 200 ? 5 : 100)) # another user's can't be killed, only waited for
+        nap $((sweep_passes < 200 ? 5 : 100)) # another user's process can't be killed, only waited for
       fi
     else
       sweep_empty=$((sweep_empty + 1))
@@ -275,8 +275,8 @@ sweep() {
   doomed=
 }
 
-# Ends the timer $1, and its sleep first. That would be left to process 1 otherwise, and stay a zombie for ever where this is
-# highlander, in a container. After a nap that was cut short, a timer has no child for a while.
+# Ends the timer $1, and its sleep first. An orphaned sleep would stay a zombie for ever where highlander is process 1 of
+# a container. After a nap that was cut short, a timer has no child for a while.
 end_timer() {
   end_tries=0
   while lives "$1"; do
@@ -392,7 +392,7 @@ obey() {
       find_first # now, since there is no time for it later
     fi
     if [ -n "$due" ] && now && [ "$now" -ge "$due" ]; then
-      sweep # it was frozen, and goes on: too late
+      sweep # the deadline passed during a freeze
     elif [ "$word" = until ]; then
       arm "$value"
     elif [ -n "$due" ]; then
@@ -404,7 +404,7 @@ obey() {
 # The orders have ended without "done".
 strike() {
   if [ -n "$wrapper" ] && ! lives "$wrapper"; then
-    wrapper= # its number may soon be another's
+    wrapper= # its process id may be reused
   fi
   sweep
   if [ -n "$starting" ]; then
