@@ -108,20 +108,20 @@
                 <include>dev/highlander/supervisor/Shutdown.class</include>
                 <include>dev/highlander/lock/Lease.class</include>
                 <!-- Who may run it: the pure protocol, what it hears and says, and until when a hold is trusted. -->
-                <include>dev/highlander/postgres/PostgresProtocol*.class</include>
-                <include>dev/highlander/postgres/Tenures*.class</include>
-                <include>dev/highlander/postgres/LastHeard*.class</include>
-                <include>dev/highlander/postgres/TrySchedule.class</include>
-                <include>dev/highlander/postgres/Message*.class</include>
-                <include>dev/highlander/postgres/Presence*.class</include>
-                <include>dev/highlander/postgres/LockId*.class</include>
-                <include>dev/highlander/postgres/Digest.class</include>
+                <include>dev/highlander/postgres/internal/protocol/PostgresProtocol*.class</include>
+                <include>dev/highlander/postgres/internal/protocol/Tenures*.class</include>
+                <include>dev/highlander/postgres/internal/protocol/LastHeard*.class</include>
+                <include>dev/highlander/postgres/internal/protocol/TrySchedule.class</include>
+                <include>dev/highlander/postgres/internal/protocol/Message*.class</include>
+                <include>dev/highlander/postgres/internal/protocol/Presence*.class</include>
+                <include>dev/highlander/postgres/internal/protocol/LockId*.class</include>
+                <include>dev/highlander/postgres/internal/protocol/Digest.class</include>
                 <include>dev/highlander/spi/Sent.class</include>
                 <include>dev/highlander/spi/ServiceHold.class</include>
-                <include>dev/highlander/postgres/SessionTrust.class</include>
-                <include>dev/highlander/postgres/PostgresHold.class</include>
-                <include>dev/highlander/postgres/LedgerView.class</include>
-                <include>dev/highlander/postgres/Certificates*.class</include>
+                <include>dev/highlander/postgres/internal/session/SessionTrust.class</include>
+                <include>dev/highlander/postgres/internal/session/PostgresHold.class</include>
+                <include>dev/highlander/postgres/internal/protocol/LedgerView.class</include>
+                <include>dev/highlander/postgres/internal/certificate/Certificates*.class</include>
                 <include>dev/highlander/postgres/Announcement.class</include>
                 <!-- What a child may do, by its term. -->
                 <include>dev/highlander/HeldTerm.class</include>
@@ -134,8 +134,8 @@
                 <include>dev/highlander/lock/Namespace.class</include>
                 <include>dev/highlander/lock/Text.class</include>
                 <include>dev/highlander/lock/LockRecord.class</include>
-                <include>dev/highlander/postgres/DatabaseUrlParser*.class</include>
-                <include>dev/highlander/postgres/Problems.class</include>
+                <include>dev/highlander/postgres/internal/url/DatabaseUrlParser*.class</include>
+                <include>dev/highlander/postgres/internal/session/Problems.class</include>
               </includes>
               <rules>
                 <rule>
@@ -180,10 +180,10 @@
                 <include>dev/highlander/lock/LockDirectory.class</include>
                 <include>dev/highlander/lock/Node.class</include>
                 <!-- Talk to a server: some branches are for servers and poolers that are not among those of the tests. -->
-                <include>dev/highlander/postgres/Admission*.class</include>
-                <include>dev/highlander/postgres/Conversation*.class</include>
-                <include>dev/highlander/postgres/SessionConnection*.class</include>
-                <include>dev/highlander/postgres/PostgresSession*.class</include>
+                <include>dev/highlander/postgres/internal/session/Admission*.class</include>
+                <include>dev/highlander/postgres/internal/session/Conversation*.class</include>
+                <include>dev/highlander/postgres/internal/session/SessionConnection*.class</include>
+                <include>dev/highlander/postgres/internal/session/PostgresSession*.class</include>
                 <include>dev/highlander/postgres/PostgresLocks*.class</include>
               </includes>
               <rules>

@@ -250,33 +250,33 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>dev.highlander.postgres.PostgresProtocol*</param>
-                <param>dev.highlander.postgres.Tenures*</param>
-                <param>dev.highlander.postgres.LastHeard*</param>
-                <param>dev.highlander.postgres.TrySchedule</param>
-                <param>dev.highlander.postgres.Message*</param>
-                <param>dev.highlander.postgres.Digest</param>
-                <param>dev.highlander.postgres.LockId</param>
-                <param>dev.highlander.postgres.SessionTrust</param>
-                <param>dev.highlander.postgres.Presence*</param>
-                <param>dev.highlander.postgres.LedgerView</param>
-                <param>dev.highlander.postgres.Certificates*</param>
+                <param>dev.highlander.postgres.internal.protocol.PostgresProtocol*</param>
+                <param>dev.highlander.postgres.internal.protocol.Tenures*</param>
+                <param>dev.highlander.postgres.internal.protocol.LastHeard*</param>
+                <param>dev.highlander.postgres.internal.protocol.TrySchedule</param>
+                <param>dev.highlander.postgres.internal.protocol.Message*</param>
+                <param>dev.highlander.postgres.internal.protocol.Digest</param>
+                <param>dev.highlander.postgres.internal.protocol.LockId</param>
+                <param>dev.highlander.postgres.internal.session.SessionTrust</param>
+                <param>dev.highlander.postgres.internal.protocol.Presence*</param>
+                <param>dev.highlander.postgres.internal.protocol.LedgerView</param>
+                <param>dev.highlander.postgres.internal.certificate.Certificates*</param>
                 <param>dev.highlander.postgres.Announcement</param>
               </targetClasses>
               <targetTests>
-                <param>dev.highlander.postgres.PostgresProtocolTest</param>
-                <param>dev.highlander.postgres.PostgresProtocolRulesTest</param>
-                <param>dev.highlander.postgres.PostgresProtocolLedgerTest</param>
-                <param>dev.highlander.postgres.LedgerViewTest</param>
-                <param>dev.highlander.postgres.CertificatesTest</param>
-                <param>dev.highlander.postgres.CertificateRulesTest</param>
-                <param>dev.highlander.postgres.HostileMessagesTest</param>
-                <param>dev.highlander.postgres.NotNowTest</param>
-                <param>dev.highlander.postgres.DigestTest</param>
-                <param>dev.highlander.postgres.MessageTest</param>
-                <param>dev.highlander.postgres.LockIdTest</param>
-                <param>dev.highlander.postgres.PresenceTest</param>
-                <param>dev.highlander.postgres.SessionTrustTest</param>
+                <param>dev.highlander.postgres.internal.protocol.PostgresProtocolTest</param>
+                <param>dev.highlander.postgres.internal.protocol.PostgresProtocolRulesTest</param>
+                <param>dev.highlander.postgres.internal.protocol.PostgresProtocolLedgerTest</param>
+                <param>dev.highlander.postgres.internal.protocol.LedgerViewTest</param>
+                <param>dev.highlander.postgres.internal.certificate.CertificatesTest</param>
+                <param>dev.highlander.postgres.internal.protocol.CertificateRulesTest</param>
+                <param>dev.highlander.postgres.internal.protocol.HostileMessagesTest</param>
+                <param>dev.highlander.postgres.internal.protocol.NotNowTest</param>
+                <param>dev.highlander.postgres.internal.protocol.DigestTest</param>
+                <param>dev.highlander.postgres.internal.protocol.MessageTest</param>
+                <param>dev.highlander.postgres.internal.protocol.LockIdTest</param>
+                <param>dev.highlander.postgres.internal.protocol.PresenceTest</param>
+                <param>dev.highlander.postgres.internal.session.SessionTrustTest</param>
               </targetTests>
             </configuration>
           </plugin>

@@ -5,7 +5,6 @@ import dev.highlander.lock.Lease;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A term in the ledger.
@@ -39,11 +38,6 @@ public record LedgerTerm(
         /** Its child was seen to be down before the key was given back. */
         CLEAN,
         /** Its node crashed, hung, was cut off or had its session ended, and a later term began. */
-        LOST;
-
-        /** Reads the column {@code how}. */
-        static Outcome of(@Nullable String how) {
-            return how == null ? HELD : how.equals("clean") ? CLEAN : LOST;
-        }
+        LOST
     }
 }

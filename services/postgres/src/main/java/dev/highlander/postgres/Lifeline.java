@@ -1,6 +1,8 @@
 package dev.highlander.postgres;
 
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.postgres.internal.certificate.LifelineProof;
+import dev.highlander.postgres.internal.certificate.LifelineVisitor;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -101,13 +103,16 @@ public final class Lifeline {
                     + ", since this machine has no such address. Give one that it has.");
         }
         byte[] unused = LifelineProof.answer(
-                run, wanted.socket(), wanted.socket(), new byte[LifelineProof.CHALLENGE]); // loads the classes
+                run,
+                LifelineProof.socket(wanted),
+                LifelineProof.socket(wanted),
+                new byte[LifelineProof.CHALLENGE]); // loads the classes
         Selector selector = Selector.open();
         ServerSocketChannel server = ServerSocketChannel.open();
         try {
             // Ignores connections that an earlier process has left. Two processes still can't listen at once.
             server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            server.bind(wanted.socket(), BACKLOG);
+            server.bind(LifelineProof.socket(wanted), BACKLOG);
             server.configureBlocking(false);
             SelectionKey unusedToo = server.register(selector, SelectionKey.OP_ACCEPT);
             ListenAddress bound = ListenAddress.of((InetSocketAddress) server.getLocalAddress());

@@ -103,10 +103,6 @@ public record ListenAddress(InetAddress address, int port) {
         return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     }
 
-    InetSocketAddress socket() {
-        return new InetSocketAddress(address, port);
-    }
-
     /** As {@link #parse} reads it. */
     @Override
     public String toString() {

@@ -4,9 +4,9 @@ import dev.highlander.lock.Bounds;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
+import dev.highlander.postgres.internal.protocol.Intervals;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -22,18 +22,6 @@ import java.util.Optional;
  */
 public record PostgresBounds(Lease lease, Lease longest) {
     private static final long SECOND = 1_000_000_000L;
-    /** The first pause between two attempts to connect. It doubles up to {@link #LONGEST_RETRY_NANOS}. */
-    static final long FIRST_RETRY_NANOS = SECOND / 20;
-
-    static final long LONGEST_RETRY_NANOS = SECOND;
-    /** The pause where somebody has to change something first. */
-    static final long REFUSED_RETRY_NANOS = 5 * SECOND;
-
-    /** Repeated work comes up to half of its interval earlier or later, so that nodes do not work in step. */
-    private static final double LEAST_JITTER = 0.5;
-
-    private static final double MOST_JITTER = 1.5;
-
     /**
      * With all leases in the order that they need.
      *
@@ -52,66 +40,9 @@ public record PostgresBounds(Lease lease, Lease longest) {
         this(lease, lease);
     }
 
-    /** How long the server waits for a silent node before it ends its session: 1.1 leases, in milliseconds. */
-    long silenceMillis() {
-        return silenceMillis(lease);
-    }
-
-    private static long silenceMillis(Lease lease) {
-        return lease.length().toMillis() * 11 / 10;
-    }
-
-    /** The settings of a session that the server must accept. */
-    Map<String, String> neededSettings() {
-        Map<String, String> needed = new LinkedHashMap<>();
-        needed.put("idle_session_timeout", Long.toString(silenceMillis()));
-        needed.put("lock_timeout", "0");
-        needed.put("statement_timeout", "0");
-        // A start waits for the standbys for which the server's commits wait. So a primary without its standbys starts
-        // nothing, and a promoted standby repeats no token.
-        needed.put("synchronous_commit", "on");
-        return needed;
-    }
-
-    /**
-     * The settings that some platforms lack. Without them, the server ends a silent session by the idle timeout alone.
-     */
-    Map<String, String> usefulSettings() {
-        String seconds = Long.toString(Math.max(1, silenceMillis() / 4000));
-        Map<String, String> useful = new LinkedHashMap<>();
-        useful.put("tcp_user_timeout", Long.toString(silenceMillis()));
-        useful.put("tcp_keepalives_idle", seconds);
-        useful.put("tcp_keepalives_interval", seconds);
-        useful.put("tcp_keepalives_count", "3");
-        useful.put("client_connection_check_interval", "1000");
-        return useful;
-    }
-
-    /** All settings of a session that follow from its lease. */
-    Map<String, String> serverSettings() {
-        Map<String, String> all = neededSettings();
-        all.putAll(usefulSettings());
-        return all;
-    }
-
-    /** From one try to the next, on average: a second, or half a short lease; in nanoseconds. */
-    long poll() {
-        return Math.min(SECOND, lease.nanos() / 2);
-    }
-
-    /** From one check to the next on a node that holds nothing, in nanoseconds. */
-    long idleHeartbeat() {
-        return lease.nanos() / 2;
-    }
-
-    /** An interval with its jitter; {@code random} is in [0, 1). */
-    static long jittered(long interval, double random) {
-        return (long) (interval * (LEAST_JITTER + (MOST_JITTER - LEAST_JITTER) * random));
-    }
-
     /** The longest time from one try of a free key to the next. */
     public Duration longestPoll() {
-        return Duration.ofNanos(jittered(poll(), 1));
+        return Duration.ofNanos(Intervals.jittered(Intervals.poll(lease), 1));
     }
 
     /** The latest beginning of the stop after a loss, counted from the sending of the last confirmed check. */
@@ -163,7 +94,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
 
     /** How long the server keeps a session after its last statement if nothing tells it that the node is gone. */
     private Duration deadSession() {
-        return Duration.ofMillis(silenceMillis(longest));
+        return Duration.ofMillis(Intervals.silenceMillis(longest));
     }
 
     /**
@@ -180,12 +111,12 @@ public record PostgresBounds(Lease lease, Lease longest) {
      */
     public Duration takeoverAfterOutage(int hosts) {
         Duration free = deadSession().plus(longestPoll());
-        Duration connected = connectLimit().multipliedBy(hosts).plus(longestPause());
+        Duration connected = Intervals.connectLimit(lease).multipliedBy(hosts).plus(longestPause());
         return (free.compareTo(connected) > 0 ? free : connected).plus(settle());
     }
 
     private static Duration longestPause() {
-        return Duration.ofNanos(jittered(LONGEST_RETRY_NANOS, 1));
+        return Duration.ofNanos(Intervals.jittered(Intervals.LONGEST_RETRY_NANOS, 1));
     }
 
     /**
@@ -201,12 +132,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
      * of the {@code hosts} but the last may leave the node without an answer, and the settle.
      */
     public Duration takeoverAfterPromotion(int hosts) {
-        return takeoverAfterRestart().plus(connectLimit().multipliedBy(hosts - 1L));
-    }
-
-    /** How long one host may leave an attempt to connect without an answer, in whole seconds. */
-    Duration connectLimit() {
-        return Duration.ofSeconds(Math.max(1, (lease.replyLimit() + SECOND - 1) / SECOND));
+        return takeoverAfterRestart().plus(Intervals.connectLimit(lease).multipliedBy(hosts - 1L));
     }
 
     /** All of it as a lock service says it, where a URL names that many hosts. */
@@ -239,7 +165,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
 
     /** Statements a second of an idle node that stands by. */
     public double statementsPerSecondStandingBy() {
-        return (double) SECOND / idleHeartbeat() + (double) SECOND / poll();
+        return (double) SECOND / Intervals.idleHeartbeat(lease) + (double) SECOND / Intervals.poll(lease);
     }
 
     /** Connections of a node, whatever the number of its keys. */
@@ -254,7 +180,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
     public static Duration longestLeaseFor(Duration takeover) {
         // 2.55 leases and a poll, which is 1.5 s from a lease of 2 s on, and 0.75 of a shorter one.
         long nanos = takeover.toNanos();
-        long longer = (long) ((nanos - MOST_JITTER * SECOND) / 2.55);
+        long longer = (long) ((nanos - Intervals.MOST_JITTER * SECOND) / 2.55);
         long length = longer >= 2 * SECOND ? longer : Math.min(2 * SECOND - 1, (long) (nanos / 3.3));
         return Duration.ofMillis(Math.max(0, length / 1_000_000));
     }

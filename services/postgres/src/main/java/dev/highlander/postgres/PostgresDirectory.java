@@ -4,8 +4,16 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.KeyStatus.State;
-import dev.highlander.postgres.Presence.Standing;
-import dev.highlander.postgres.SessionConnection.Notification;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.Presence;
+import dev.highlander.postgres.internal.protocol.Presence.Standing;
+import dev.highlander.postgres.internal.session.Admission;
+import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.DatabaseEncoding;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.SessionConnection;
+import dev.highlander.postgres.internal.session.SessionConnection.Notification;
+import dev.highlander.postgres.internal.session.Sql;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -51,7 +59,7 @@ public final class PostgresDirectory {
      * @throws UnavailableException if the server can't be asked
      */
     public static List<KeyStatus> read(DatabaseUrl url, Namespace namespace, Duration patience) {
-        return UrlConnector.ask(url, "highlander-status", link -> {
+        return Visits.ask(url, "highlander-status", link -> {
             link.waker().mayBeWoken(true); // Otherwise a missing answer would end the connection.
             PostgresDirectory directory = new PostgresDirectory(namespace);
             directory.ask(link.connection(), patience);
@@ -70,7 +78,7 @@ public final class PostgresDirectory {
         look(connection);
         Query.one(connection, "select pg_notify(?, 'who ' || ?)" + Sql.AT_ONCE, channel, Long.toString(nonce));
         PGConnection driver = connection.unwrap(PGConnection.class);
-        DatabaseText text = DatabaseText.of(connection);
+        DatabaseEncoding text = DatabaseEncoding.of(connection);
         Set<Integer> silent = new HashSet<>(nodes.keySet());
         long end = System.nanoTime() + patience.toNanos();
         for (long left = patience.toNanos(); !silent.isEmpty() && left > 0; left = end - System.nanoTime()) {
@@ -94,7 +102,7 @@ public final class PostgresDirectory {
             while (row.next()) {
                 int pid = row.getInt(1);
                 String name = row.getString(2);
-                String node = name == null ? "backend " + pid : DatabaseText.nodeOf(name);
+                String node = name == null ? "backend " + pid : DatabaseEncoding.nodeOf(name);
                 nodes.put(pid, new Backend(node, row.getString(3)));
                 if (row.getBoolean(7)) {
                     held.put(new LockId((int) row.getLong(4), (int) row.getLong(5), row.getInt(6) == 2), pid);
@@ -163,7 +171,7 @@ public final class PostgresDirectory {
 
     /** The ledger has the whole name, and the server may have a shortened one. */
     private static boolean isNamed(String shown, String node) {
-        return DatabaseText.nodeOf(DatabaseText.ofSession(node)).equals(shown);
+        return DatabaseEncoding.nodeOf(DatabaseEncoding.ofSession(node)).equals(shown);
     }
 
     private static OptionalLong token(LedgerTerm term) {

@@ -3,7 +3,19 @@ package dev.highlander.postgres;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.LedgerTerm.Outcome;
+import dev.highlander.postgres.internal.protocol.LedgerRow;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.session.DatabaseEncoding;
+import dev.highlander.postgres.internal.session.LedgerAdmission;
+import dev.highlander.postgres.internal.session.LedgerProblems;
+import dev.highlander.postgres.internal.session.LedgerSchema;
+import dev.highlander.postgres.internal.session.LedgerSql;
+import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.Problems;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.RefusedException;
+import dev.highlander.postgres.internal.session.SideTables;
+import dev.highlander.postgres.internal.session.Timeline;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Timestamp;
@@ -71,7 +83,7 @@ public final class PostgresLedger {
      * @throws UnavailableException if the server can't be asked, or there is no ledger
      */
     public static List<LedgerTerm> history(DatabaseUrl url, Namespace namespace, Optional<Key> key, int limit) {
-        return UrlConnector.ask(url, "highlander-history", link -> {
+        return Visits.ask(url, "highlander-history", link -> {
             List<LedgerAdmission.Found> found = LedgerAdmission.all(link.connection(), namespace);
             if (found.isEmpty()) {
                 throw new RefusedException(LedgerProblems.noHistory(LedgerTable.nameOf(namespace)));
@@ -106,7 +118,7 @@ public final class PostgresLedger {
     private record Held(LockId lock, LedgerTerm term) {}
 
     private static List<Held> terms(Connection connection, String sql, List<?> parameters) throws SQLException {
-        DatabaseText text = DatabaseText.of(connection);
+        DatabaseEncoding text = DatabaseEncoding.of(connection);
         return Query.all(connection, Query.within(Query.VISITOR_LOCK_MILLIS, sql), parameters, row -> {
             Timestamp ended = row.getTimestamp(11);
             LedgerTerm term = new LedgerTerm(
@@ -118,7 +130,7 @@ public final class PostgresLedger {
                     Lease.of(Duration.ofMillis(row.getInt(9))),
                     row.getTimestamp(10).toInstant(),
                     Optional.ofNullable(ended).map(Timestamp::toInstant),
-                    Outcome.of(row.getString(12)),
+                    LedgerRow.outcomeOf(row.getString(12)),
                     Optional.ofNullable(row.getString(13)).map(text::read));
             return new Held(new LockId(row.getInt(1), row.getInt(2), row.getInt(3) == 2), term);
         });

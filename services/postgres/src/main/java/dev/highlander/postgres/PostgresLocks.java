@@ -15,6 +15,14 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
+import dev.highlander.postgres.internal.certificate.ProcessLifelines;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.session.Applications;
+import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.PostgresSession;
+import dev.highlander.postgres.internal.session.SessionSettings;
+import dev.highlander.postgres.internal.session.UrlConnector;
+import dev.highlander.postgres.internal.url.DriverSettings;
 import dev.highlander.spi.Closing;
 import dev.highlander.time.Time;
 import java.net.InetSocketAddress;
@@ -55,7 +63,7 @@ public final class PostgresLocks implements Locks {
     private final LookAlikes lookAlikes = new LookAlikes();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    PostgresLocks(Builder builder, Node node, Connector connector) {
+    private PostgresLocks(Builder builder, Node node, Connector connector) {
         LookAlikes.refuse("namespace", builder.namespace.name());
         this.hosts = connector.hosts();
         this.settings = new SessionSettings(
@@ -130,8 +138,8 @@ public final class PostgresLocks implements Locks {
      * @throws IllegalArgumentException if a setting in the URL contradicts it
      */
     public static Guarantee guarantee(DatabaseUrl url, Lease lease) {
-        DriverSettings.refuseContradictions(url, new Properties(), lease);
-        return new PostgresBounds(lease).guarantee(url.hosts());
+        DriverSettings.refuseContradictions(url.parsed(), new Properties(), lease);
+        return new PostgresBounds(lease).guarantee(url.parsed().hosts());
     }
 
     @Override
@@ -426,9 +434,9 @@ public final class PostgresLocks implements Locks {
                 PGProperty.PASSWORD.set(more, password);
             }
             if (url != null) {
-                url.remark().ifPresent(remark -> LOG.log(System.Logger.Level.INFO, remark));
-                DriverSettings.refuseContradictions(url, more, lease);
-                return new UrlConnector(url, more, name);
+                url.parsed().remark().ifPresent(remark -> LOG.log(System.Logger.Level.INFO, remark));
+                DriverSettings.refuseContradictions(url.parsed(), more, lease);
+                return new UrlConnector(url.parsed(), more, name);
             }
             return dataSource != null
                     ? UrlConnector.of(dataSource, more, name, lease)

@@ -4,7 +4,13 @@ import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.SessionConnection.Notification;
+import dev.highlander.postgres.internal.protocol.Message;
+import dev.highlander.postgres.internal.session.Admission;
+import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.SessionConnection;
+import dev.highlander.postgres.internal.session.SessionConnection.Notification;
+import dev.highlander.postgres.internal.session.Sql;
 import dev.highlander.spi.MessageBoard;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -48,7 +54,7 @@ public final class PostgresMessages {
      * @throws UnavailableException if the server can't be asked
      */
     public static <T> T visit(DatabaseUrl url, Namespace namespace, Visit<T> visit) {
-        return UrlConnector.ask(url, "highlander-messages", link -> {
+        return Visits.ask(url, "highlander-messages", link -> {
             link.waker().mayBeWoken(true); // Otherwise a wait without a notification would end the connection.
             return new PostgresMessages(link.connection(), namespace).carryFor(visit);
         });

@@ -3,6 +3,10 @@ package dev.highlander.postgres;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
+import dev.highlander.postgres.internal.session.LedgerAdmission;
+import dev.highlander.postgres.internal.session.LedgerNotes;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.SideTables;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
@@ -59,7 +63,7 @@ public final class PostgresNotes implements Notes {
     }
 
     private <T> Optional<T> with(Work<T> work) {
-        return UrlConnector.ask(url, "highlander-notes", link -> {
+        return Visits.ask(url, "highlander-notes", link -> {
             List<LedgerAdmission.Found> ledgers = LedgerAdmission.all(link.connection(), namespace);
             return ledgers.isEmpty()
                     ? Optional.empty()

@@ -3,6 +3,15 @@ package dev.highlander.postgres;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.session.DatabaseEncoding;
+import dev.highlander.postgres.internal.session.LedgerAdmission;
+import dev.highlander.postgres.internal.session.LedgerProblems;
+import dev.highlander.postgres.internal.session.LedgerSchema;
+import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.RefusedException;
+import dev.highlander.postgres.internal.session.SideTables;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -106,7 +115,7 @@ public final class PostgresRuns {
             OptionalInt status,
             boolean succeeded) {
         int unused = with((connection, table) -> {
-            DatabaseText text = DatabaseText.of(connection);
+            DatabaseEncoding text = DatabaseEncoding.of(connection);
             LockId lock = LockId.of(key, namespace);
             String insert = "insert into " + table.sql()
                     + " (classid, objid, objsubid, token, key, node, began, ended, status, succeeded) values (?, ?, ?, ?,"
@@ -158,7 +167,7 @@ public final class PostgresRuns {
     }
 
     private static Run run(Connection connection, ResultSet row) throws SQLException {
-        DatabaseText text = DatabaseText.of(connection);
+        DatabaseEncoding text = DatabaseEncoding.of(connection);
         Integer status = row.getObject(7, Integer.class);
         return new Run(
                 Key.parse(text.read(row.getString(3))),
@@ -200,7 +209,7 @@ public final class PostgresRuns {
 
     /** Gives {@code work} the table of the ledger. */
     private <T> T besideLedger(Work<T> work) {
-        return UrlConnector.ask(url, "highlander-runs", link -> {
+        return Visits.ask(url, "highlander-runs", link -> {
             List<LedgerAdmission.Found> ledgers = LedgerAdmission.all(link.connection(), namespace);
             if (ledgers.isEmpty()) {
                 throw new RefusedException(LedgerProblems.noHistory(LedgerTable.nameOf(namespace)));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunId {
     /** Its length in bytes. */
-    static final int BYTES = 16;
+    private static final int BYTES = 16;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -48,10 +48,6 @@ public final class RunId {
     /** 32 hexadecimal digits. */
     public String hex() {
         return HexFormat.of().formatHex(bytes);
-    }
-
-    byte[] bytes() {
-        return bytes.clone();
     }
 
     @Override

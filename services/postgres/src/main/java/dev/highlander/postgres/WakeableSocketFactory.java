@@ -1,5 +1,7 @@
 package dev.highlander.postgres;
 
+import dev.highlander.postgres.internal.session.UrlConnector;
+import dev.highlander.postgres.internal.session.WakeableSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.postgres.internal.session.Query;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -193,7 +194,7 @@ final class ClientKeyOfPsqlTest {
         String text =
                 "postgres://" + role + "@127.0.0.1:" + server.port() + "/postgres?connect_timeout=60" + parameters;
         DatabaseUrl url = DatabaseUrl.parse(text, Map.of("HOME", home.toString(), "PGSSLMODE", "require"));
-        return UrlConnector.ask(url, "test", link -> Query.one(link.connection(), "select current_user::text"));
+        return Visits.ask(url, "test", link -> Query.one(link.connection(), "select current_user::text"));
     }
 
     private String refusal(String role, String parameters) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.session.Query;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.Connection;

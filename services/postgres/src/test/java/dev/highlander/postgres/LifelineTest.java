@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.postgres.internal.certificate.LifelineProof;
+import dev.highlander.postgres.internal.certificate.LifelineVisitor;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -52,7 +54,7 @@ class LifelineTest {
     }
 
     private Socket dial() throws IOException {
-        return dial(lifeline.address().socket());
+        return dial(LifelineProof.socket(lifeline.address()));
     }
 
     private Socket dial(InetSocketAddress where) throws IOException {
@@ -116,7 +118,7 @@ class LifelineTest {
         }
 
         assertThat(socket.getInputStream().readNBytes(LifelineProof.ANSWER))
-                .isEqualTo(LifelineProof.answer(run, lifeline.address().socket(), own(socket), challenge));
+                .isEqualTo(LifelineProof.answer(run, LifelineProof.socket(lifeline.address()), own(socket), challenge));
     }
 
     @Test
@@ -149,7 +151,8 @@ class LifelineTest {
         hasty.getOutputStream().write(challenges(20));
         for (int i = 0; i < 20; i++) {
             assertThat(hasty.getInputStream().readNBytes(LifelineProof.ANSWER))
-                    .isEqualTo(LifelineProof.answer(run, lifeline.address().socket(), own(hasty), challenge(i)));
+                    .isEqualTo(LifelineProof.answer(
+                            run, LifelineProof.socket(lifeline.address()), own(hasty), challenge(i)));
         }
 
         Socket flood = dial();
@@ -263,7 +266,7 @@ class LifelineTest {
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             String[] words = out.readLine().split(" ", -1);
-            InetSocketAddress where = ListenAddress.parse(words[0]).socket();
+            InetSocketAddress where = LifelineProof.socket(ListenAddress.parse(words[0]));
             child = ProcessHandle.of(Long.parseLong(words[1])).orElseThrow();
             Socket socket = dial(where);
             assertThat(answers(socket, run, 1)).isTrue();

@@ -6,6 +6,7 @@ import dev.highlander.Singleton;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.postgres.Nodes.Running;
+import dev.highlander.postgres.internal.session.LedgerTable;
 import java.sql.Connection;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

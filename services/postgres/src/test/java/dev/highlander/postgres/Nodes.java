@@ -31,31 +31,31 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /** Some nodes in this JVM, on a real server and in a namespace of their own, and children that tell when they run. */
-final class Nodes implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(2);
-    static final Lease LEASE = Lease.of(Duration.ofSeconds(2));
+public final class Nodes implements AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofMinutes(2);
+    public static final Lease LEASE = Lease.of(Duration.ofSeconds(2));
     /** For tests that run side by side, and so have time for a longer settle. */
-    static final Lease LONG_LEASE = Lease.of(Duration.ofSeconds(4));
+    public static final Lease LONG_LEASE = Lease.of(Duration.ofSeconds(4));
     /** For tests that fail if a session ends. A reply may take 2.4 s, and a settle takes 10 s. */
-    static final Lease STEADY_LEASE = Lease.of(Duration.ofSeconds(8));
+    public static final Lease STEADY_LEASE = Lease.of(Duration.ofSeconds(8));
 
-    final PostgresServer server;
-    final Namespace namespace = new Namespace("test-" + UUID.randomUUID());
+    public final PostgresServer server;
+    public final Namespace namespace = new Namespace("test-" + UUID.randomUUID());
     private final BlockingQueue<Running> started = new LinkedBlockingQueue<>();
     private final List<Singleton> singletons = new ArrayList<>();
     private final List<PostgresLocks> locks = new ArrayList<>();
 
-    Nodes() {
+    public Nodes() {
         this(PostgresServer.shared(18));
     }
 
-    Nodes(PostgresServer server) {
+    public Nodes(PostgresServer server) {
         this.server = server;
     }
 
     /** A child that runs. */
-    record Running(Term term, CountDownLatch ended) {
-        void awaitEnd() throws InterruptedException {
+    public record Running(Term term, CountDownLatch ended) {
+        public void awaitEnd() throws InterruptedException {
             assertThat(ended.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                     .as("child of %s ended", term.node())
                     .isTrue();
@@ -66,7 +66,7 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    PostgresLocks.Builder builder(String node) {
+    public PostgresLocks.Builder builder(String node) {
         return PostgresLocks.builder()
                 .url(server.url())
                 .namespace(namespace)
@@ -74,7 +74,7 @@ final class Nodes implements AutoCloseable {
                 .lease(LEASE);
     }
 
-    PostgresLocks open(PostgresLocks.Builder builder) {
+    public PostgresLocks open(PostgresLocks.Builder builder) {
         PostgresLocks opened = builder.connect();
         locks.add(opened);
         return opened;
@@ -85,7 +85,7 @@ final class Nodes implements AutoCloseable {
         return locks.get(locks.size() - 1);
     }
 
-    PostgresLocks open(String node) {
+    public PostgresLocks open(String node) {
         return open(builder(node));
     }
 
@@ -94,13 +94,13 @@ final class Nodes implements AutoCloseable {
     }
 
     /** For a problem that passes by itself: call this before you cause it. */
-    static CompletableFuture<Problem> nextProblem(PostgresLocks locks) {
+    public static CompletableFuture<Problem> nextProblem(PostgresLocks locks) {
         CompletableFuture<Problem> next = new CompletableFuture<>();
         locks.listen(condition -> condition.problem().ifPresent(next::complete));
         return next;
     }
 
-    Singleton start(PostgresLocks on, Key key) {
+    public Singleton start(PostgresLocks on, Key key) {
         return start(on, key, () -> {});
     }
 
@@ -124,7 +124,7 @@ final class Nodes implements AutoCloseable {
         return singleton;
     }
 
-    Running awaitStart() throws InterruptedException {
+    public Running awaitStart() throws InterruptedException {
         Running next = started.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("a child was started").isNotNull();
         return next;
@@ -160,7 +160,7 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    static void awaitReady(PostgresLocks on) throws Exception {
+    public static void awaitReady(PostgresLocks on) throws Exception {
         Condition unused = await(on, condition -> condition.phase() == Condition.Phase.READY);
     }
 
@@ -169,7 +169,7 @@ final class Nodes implements AutoCloseable {
     }
 
     /** What somebody has to put right; on a busy machine a first attempt may fail for lack of time. */
-    static Condition.Problem awaitRefusal(PostgresLocks on) throws Exception {
+    public static Condition.Problem awaitRefusal(PostgresLocks on) throws Exception {
         return await(on, condition -> condition.phase() == Condition.Phase.REFUSED)
                 .problem()
                 .orElseThrow();
@@ -184,7 +184,7 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    void execute(String sql) throws SQLException {
+    public void execute(String sql) throws SQLException {
         try (Connection admin = server.connect("postgres");
                 Statement statement = admin.createStatement()) {
             statement.execute(sql);
@@ -198,7 +198,7 @@ final class Nodes implements AutoCloseable {
     }
 
     /** As if the processes of all nodes so far had ended in order. */
-    void closeLocks() {
+    public void closeLocks() {
         locks.forEach(PostgresLocks::close);
     }
 

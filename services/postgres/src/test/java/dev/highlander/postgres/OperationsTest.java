@@ -7,6 +7,7 @@ import dev.highlander.Singleton;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.session.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;

@@ -1,5 +1,7 @@
 package dev.highlander.postgres;
 
+import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.Query;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

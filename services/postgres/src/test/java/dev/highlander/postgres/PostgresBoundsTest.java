@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Lease;
+import dev.highlander.postgres.internal.protocol.Intervals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -77,7 +78,7 @@ final class PostgresBoundsTest {
         for (long millis : List.of(500L, 501L, 999L, 1_999L, 2_000L, 2_001L, 10_000L, 3_600_000L)) {
             PostgresBounds bounds = new PostgresBounds(Lease.of(Duration.ofMillis(millis)));
             assertThat(bounds.stopBegins().plus(bounds.stopBudget())).isLessThan(bounds.childIsDead());
-            assertThat(bounds.childIsDead()).isLessThan(Duration.ofMillis(bounds.silenceMillis()));
+            assertThat(bounds.childIsDead()).isLessThan(Duration.ofMillis(Intervals.silenceMillis(bounds.lease())));
             assertThat(bounds.settle()).isGreaterThan(bounds.childIsDead());
             assertThat(bounds.takeoverAfterCleanStop()).isLessThan(bounds.takeoverAfterCrash());
             assertThat(bounds.takeoverAfterCrash()).isLessThan(bounds.takeoverAfterSilence());
@@ -89,7 +90,7 @@ final class PostgresBoundsTest {
         Random random = new Random(1);
         PostgresBounds bounds = bounds("10s");
         for (int i = 0; i < 10_000; i++) {
-            assertThat(PostgresBounds.jittered(bounds.poll(), random.nextDouble()))
+            assertThat(Intervals.jittered(Intervals.poll(bounds.lease()), random.nextDouble()))
                     .isBetween(500_000_000L, bounds.longestPoll().toNanos());
         }
     }

@@ -13,6 +13,8 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.LedgerTerm.Outcome;
 import dev.highlander.postgres.Nodes.Running;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.session.LedgerTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

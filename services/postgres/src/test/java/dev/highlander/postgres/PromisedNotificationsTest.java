@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.certificate.LifelineProof;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.Message;
+import dev.highlander.postgres.internal.protocol.Presence;
+import dev.highlander.postgres.internal.session.LedgerTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

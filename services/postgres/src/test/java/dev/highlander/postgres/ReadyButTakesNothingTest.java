@@ -8,6 +8,7 @@ import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.postgres.Nodes.Running;
+import dev.highlander.postgres.internal.session.Query;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

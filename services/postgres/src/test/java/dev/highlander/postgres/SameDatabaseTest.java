@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.ServerCertificate;
+import dev.highlander.postgres.internal.session.RefusedException;
+import dev.highlander.postgres.internal.session.UrlConnector;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -168,7 +170,7 @@ final class SameDatabaseTest {
             return "";
         }
         try {
-            return where(new UrlConnector(url, new Properties(), "same")
+            return where(new UrlConnector(url.parsed(), new Properties(), "same")
                     .connect(3000)
                     .connection());
         } catch (SQLException | RefusedException e) {

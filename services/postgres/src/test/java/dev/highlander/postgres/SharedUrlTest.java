@@ -3,6 +3,8 @@ package dev.highlander.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.postgres.internal.url.ContainerUrl;
+import dev.highlander.postgres.internal.url.ParsedUrl;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -24,13 +26,13 @@ class SharedUrlTest {
         DatabaseUrl url = parse("postgres://u@h/d?schema=public&pool=5&sslmode=require");
 
         assertThat(url.properties()).doesNotContainKeys("schema", "pool").containsEntry("sslmode", "require");
-        assertThat(url.remark().orElseThrow()).endsWith("make no difference here: schema, pool.");
-        assertThat(parse("postgres://u@h/d").remark()).isEmpty();
+        assertThat(url.parsed().remark().orElseThrow()).endsWith("make no difference here: schema, pool.");
+        assertThat(parse("postgres://u@h/d").parsed().remark()).isEmpty();
     }
 
     @Test
     void a_pooler_that_another_client_is_told_of_deserves_a_word() {
-        assertThat(parse("postgres://u@h/d?pgbouncer=true").remark().orElseThrow())
+        assertThat(parse("postgres://u@h/d?pgbouncer=true").parsed().remark().orElseThrow())
                 .endsWith("that has to pool by session, or Highlander needs a URL of its own.");
     }
 
@@ -52,7 +54,7 @@ class SharedUrlTest {
         assertThatThrownBy(() -> parse("jdbc:tc:postgresql:16:///app")).hasMessageContaining("Give its data source");
 
         Object started = answering(DatabaseMetaData.class, "jdbc:postgresql://localhost:32768/app?loggerLevel=OFF");
-        DatabaseUrl url = ContainerUrl.read(
+        ParsedUrl url = ContainerUrl.read(
                 "jdbc:tc:postgresql:16:///app?user=u", (Connection) answering(Connection.class, started));
 
         assertThat(url.jdbcUrl()).isEqualTo("jdbc:postgresql://localhost:32768/app");

@@ -16,7 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** A way to a server on this machine that can fall silent: nothing passes any more, and nothing is closed. */
-final class SilentProxy implements Closeable {
+public final class SilentProxy implements Closeable {
     private final int server;
     private final ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Closeable> open = new CopyOnWriteArrayList<>();
@@ -25,30 +25,30 @@ final class SilentProxy implements Closeable {
     private volatile boolean silent;
     private volatile String halve;
 
-    SilentProxy(int server) throws IOException {
+    public SilentProxy(int server) throws IOException {
         this.server = server;
         start("accept", this::accept);
     }
 
-    int port() {
+    public int port() {
         return door.getLocalPort();
     }
 
-    void fallSilent() {
+    public void fallSilent() {
         silent = true;
     }
 
     /** Once, of what the server says with that text in it only a part comes, and nothing after it on that connection. */
-    void halve(String text) {
+    public void halve(String text) {
         halve = text;
     }
 
-    boolean awaitHalf() throws InterruptedException {
+    public boolean awaitHalf() throws InterruptedException {
         return halved.await(120, TimeUnit.SECONDS);
     }
 
     /** The other half comes after all. */
-    void sendRest() {
+    public void sendRest() {
         rest.countDown();
     }
 

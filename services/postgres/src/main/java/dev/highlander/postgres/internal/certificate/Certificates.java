@@ -1,0 +1,345 @@
+package dev.highlander.postgres.internal.certificate;
+
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.ListenAddress;
+import dev.highlander.postgres.RunId;
+import java.net.InetSocketAddress;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which runs of other processes are certainly dead. Events of connections and the time go in, actions come out.
+ * It has no threads and no I/O. Times are in nanoseconds, of a clock that also counts suspended time.
+ *
+ * <p>A run is dead if a connection was refused at the literal address at which that run answered a challenge. That
+ * challenge was sent no longer than a lease ago. Only the end of its process closes its listener.
+ *
+ * <p>In addition, the connection on which it answered must have come to an orderly end, with no answer since. The
+ * kernel of a dying process closes its connections. Nobody else can do that without knowing the positions in their
+ * streams. If a firewall begins to refuse, or another machine takes over the address, open connections end by a reset,
+ * if at all.
+ *
+ * <p>After the end of a connection, however it comes, the address is dialled again. A reset, a timeout, an unreachable
+ * address, the answer of another run, or an address at which nobody has answered yet prove nothing.
+ *
+ * <p>If one run answers at an address, then another, then the first one again, the address belongs to several machines,
+ * and is never used again. The same holds for a run that is announced at two addresses.
+ *
+ * <p>Tests override {@link #endsOf} and {@link #provesOf}, and then find two running copies.
+ */
+public class Certificates {
+    /** The most runs that are watched. The death of any other run only costs a settle. */
+    static final int LINES = 1024;
+    /** The most addresses and dead runs that are remembered. */
+    private static final int MEMORY = 4096;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** An order to the runner. Connections have numbers that are never used again. */
+    public sealed interface Action {
+        /** Connects. The runner reports the result by {@link #connected}, {@link #refused} or {@link #failed}. */
+        record Dial(long connection, ListenAddress to) implements Action {}
+
+        /** Sends these bytes. */
+        @SuppressWarnings("ArrayRecordComponent")
+        record Challenge(long connection, byte[] bytes) implements Action {}
+
+        /** Closes the connection. The runner reports nothing more about it. */
+        record HangUp(long connection) implements Action {}
+
+        /** For the log: that run has answered for the first time, so its death would be known. */
+        record Answers(RunId run) implements Action {}
+
+        /** That run has hung up. It is probably dead and its keys free, but that proves nothing. */
+        record HungUp(RunId run) implements Action {}
+
+        /** That run is dead. */
+        record Certified(RunId run) implements Action {}
+    }
+
+    /**
+     * The facts that are known when a connection is refused.
+     *
+     * @param answered whether the run has ever answered there, and nobody else since
+     * @param since how long ago the latest challenge was sent that it answered there
+     * @param ended whether the connection on which it did has come to an orderly end
+     */
+    public record Refusal(boolean answered, long since, boolean ended) {}
+
+    private enum State {
+        WAITING,
+        DIALLING,
+        OPEN
+    }
+
+    private static final class Line {
+        private final Announcement to;
+        private State state = State.WAITING;
+        private long connection = -1;
+        private long wakeAt;
+        private @Nullable InetSocketAddress from;
+        private byte @Nullable [] challenge;
+        private long askedAt;
+        private boolean answered;
+        private boolean answeredHere;
+        private long answeredFrom;
+        private boolean ended;
+        private long again;
+
+        Line(Announcement to, long now) {
+            this.to = to;
+            this.wakeAt = now;
+        }
+    }
+
+    /** The runs that have answered at an address. */
+    private static final class Address {
+        private @Nullable RunId latest;
+        private final Set<RunId> earlier = new HashSet<>();
+        private boolean ambiguous;
+    }
+
+    private final long lease;
+    private final Supplier<byte[]> nonces;
+    private final Map<RunId, Line> lines = new LinkedHashMap<>();
+    private final Map<Long, Line> connections = new LinkedHashMap<>();
+    private final Map<ListenAddress, Address> addresses = new LinkedHashMap<>();
+    private final Set<RunId> dead = new LinkedHashSet<>();
+    private final List<Action> actions = new ArrayList<>();
+    private long lastConnection;
+
+    /** {@code lease} is in nanoseconds; {@code nonces} gives random bytes that nobody can guess. */
+    public Certificates(long lease, Supplier<byte[]> nonces) {
+        this.lease = lease;
+        this.nonces = nonces;
+    }
+
+    /** Replaces the runs that are watched. */
+    public void watch(Set<Announcement> wanted, long now) {
+        Set<RunId> once = new HashSet<>();
+        Set<RunId> twice = new HashSet<>();
+        wanted.forEach(one -> {
+            if (!once.add(one.run())) {
+                twice.add(one.run());
+            }
+        });
+        for (Line line : List.copyOf(lines.values())) {
+            if (!wanted.contains(line.to) || twice.contains(line.to.run())) {
+                hangUp(line);
+                lines.remove(line.to.run());
+            }
+        }
+        for (Announcement one : wanted) {
+            boolean room = lines.size() < LINES && (addresses.size() < MEMORY || addresses.containsKey(one.at()));
+            if (room && !twice.contains(one.run()) && !lines.containsKey(one.run()) && !dead.contains(one.run())) {
+                lines.put(one.run(), new Line(one, now));
+                addresses.computeIfAbsent(one.at(), at -> new Address());
+            }
+        }
+        at(now);
+    }
+
+    public boolean isCertified(RunId run) {
+        return dead.contains(run);
+    }
+
+    /** The number of runs that have answered within the last lease. Their deaths would be known. */
+    int answering(long now) {
+        return (int) lines.values().stream()
+                .filter(line -> line.answered && now - line.answeredFrom <= lease)
+                .count();
+    }
+
+    /** Does what is due by {@code now}. */
+    public void at(long now) {
+        for (Line line : lines.values()) {
+            if (now < line.wakeAt) {
+                continue;
+            }
+            switch (line.state) {
+                case WAITING -> dial(line, now);
+                case DIALLING -> failed(line, now);
+                case OPEN -> {
+                    if (line.challenge == null) {
+                        challenge(line, now);
+                    } else {
+                        failed(line, now); // no answer for a lease: whatever comes now comes too late
+                    }
+                }
+            }
+        }
+    }
+
+    /** The time at which {@link #at} is due if nothing happens before. */
+    public long wakeAt() {
+        return lines.values().stream().mapToLong(line -> line.wakeAt).min().orElse(NEVER);
+    }
+
+    private void dial(Line line, long now) {
+        hangUp(line);
+        line.connection = ++lastConnection;
+        connections.put(line.connection, line);
+        line.state = State.DIALLING;
+        line.wakeAt = now + lease;
+        actions.add(new Action.Dial(line.connection, line.to.at()));
+    }
+
+    private void challenge(Line line, long now) {
+        byte[] challenge = LifelineProof.challenge(nonces.get());
+        line.challenge = challenge;
+        line.askedAt = now;
+        line.wakeAt = now + lease;
+        actions.add(new Action.Challenge(line.connection, challenge));
+    }
+
+    private void hangUp(Line line) {
+        if (line.connection >= 0) {
+            actions.add(new Action.HangUp(line.connection));
+            over(line);
+        }
+    }
+
+    private void over(Line line) {
+        connections.remove(line.connection);
+        line.connection = -1;
+        line.challenge = null;
+        line.answeredHere = false;
+        line.state = State.WAITING;
+    }
+
+    private void failed(Line line, long now) {
+        hangUp(line);
+        line.wakeAt = now + lease / 5;
+    }
+
+    /** A connection was made; {@code from} is this side's end of it. */
+    public void connected(long connection, InetSocketAddress from, long now) {
+        Line line = connections.get(connection);
+        if (line != null && line.state == State.DIALLING) {
+            line.state = State.OPEN;
+            line.from = from;
+            challenge(line, now);
+        }
+    }
+
+    /** An answer came. */
+    public void answered(long connection, byte[] answer, long now) {
+        Line line = connections.get(connection);
+        if (line == null || line.challenge == null || line.from == null) {
+            return;
+        }
+        byte[] expected =
+                LifelineProof.answer(line.to.run(), LifelineProof.socket(line.to.at()), line.from, line.challenge);
+        line.challenge = null;
+        if (MessageDigest.isEqual(expected, answer)) {
+            answers(line);
+            line.wakeAt = line.askedAt + lease / 5;
+        } else {
+            line.answered = false; // somebody else is there, or in between
+            failed(line, now);
+        }
+    }
+
+    private void answers(Line line) {
+        Address address = addresses.computeIfAbsent(line.to.at(), at -> new Address());
+        RunId run = line.to.run();
+        if (!run.equals(address.latest)) {
+            address.ambiguous |= address.earlier.contains(run) || address.earlier.size() >= MEMORY;
+            if (address.latest != null) {
+                address.earlier.add(address.latest);
+            }
+            address.latest = run;
+        }
+        if (!line.answered) {
+            actions.add(new Action.Answers(run));
+        }
+        line.answered = true;
+        line.answeredHere = true;
+        line.answeredFrom = line.askedAt;
+        line.ended = false;
+        line.again = Math.max(1, lease / 10_000);
+    }
+
+    /** A connection has ended: {@code orderly} if the other side has closed it, otherwise by a reset. */
+    public void ended(long connection, boolean orderly, long now) {
+        Line line = connections.get(connection);
+        if (line != null) {
+            boolean wasOpen = line.answeredHere;
+            over(line);
+            if (wasOpen) {
+                line.ended = endsOf(orderly);
+                line.wakeAt = now;
+                if (line.ended) {
+                    actions.add(new Action.HungUp(line.to.run()));
+                }
+            } else {
+                line.wakeAt = now + pauseOf(line);
+            }
+            at(now);
+        }
+    }
+
+    /**
+     * The pause before the next dial, which is short if the process seems to be dying. The kernel of a dying process
+     * closes connections first and listeners later, and resets connections that come between.
+     */
+    private long pauseOf(Line line) {
+        if (!line.ended) {
+            return lease / 5;
+        }
+        long pause = line.again;
+        line.again = Math.min(2 * line.again, lease / 5);
+        return pause;
+    }
+
+    /** A connection was refused. */
+    public void refused(long connection, long now) {
+        Line line = connections.get(connection);
+        if (line == null || line.state != State.DIALLING) {
+            return;
+        }
+        over(line);
+        line.wakeAt = now + lease / 5;
+        Address address = addresses.get(line.to.at());
+        boolean alone = address != null && !address.ambiguous && line.to.run().equals(address.latest);
+        if (provesOf(new Refusal(line.answered && alone, now - line.answeredFrom, line.ended))) {
+            if (dead.size() < MEMORY) {
+                dead.add(line.to.run());
+            }
+            lines.remove(line.to.run());
+            actions.add(new Action.Certified(line.to.run()));
+        }
+    }
+
+    public boolean endsOf(boolean orderly) {
+        return orderly;
+    }
+
+    public boolean provesOf(Refusal refusal) {
+        return refusal.answered && refusal.since <= lease && refusal.ended;
+    }
+
+    /** A connection could not be made or has failed, for another reason than a refusal. */
+    public void failed(long connection, long now) {
+        Line line = connections.get(connection);
+        if (line != null) {
+            over(line);
+            line.wakeAt = now + pauseOf(line);
+        }
+    }
+
+    /** The actions since the last call. */
+    public List<Action> takeActions() {
+        List<Action> taken = List.copyOf(actions);
+        actions.clear();
+        return taken;
+    }
+}

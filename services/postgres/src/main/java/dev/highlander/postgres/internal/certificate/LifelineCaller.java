@@ -1,0 +1,273 @@
+package dev.highlander.postgres.internal.certificate;
+
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Lease;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.certificate.Certificates.Action;
+import dev.highlander.time.Time;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The thread that asks other processes whether they live. It carries out the actions of {@link Certificates}, without
+ * blocking. Each process takes one connection, whatever the number of its keys.
+ */
+public final class LifelineCaller {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final long PAUSE_NANOS = 200_000_000L;
+    private static final long LONGEST_WAIT_MILLIS = 60_000;
+
+    private static final class Call {
+        private final long number;
+        private final SocketChannel channel;
+        private final ByteBuffer answer = ByteBuffer.allocate(LifelineProof.ANSWER);
+
+        Call(long number, SocketChannel channel) {
+            this.number = number;
+            this.channel = channel;
+        }
+    }
+
+    private final String node;
+    private final Time time;
+    private final Certificates certificates;
+    private final Consumer<RunId> hungUp;
+    private final Consumer<RunId> certified;
+    private final Selector selector;
+    private final Map<Long, Call> calls = new HashMap<>();
+    private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
+    private volatile boolean closed;
+    private volatile int answering;
+
+    /** {@code hungUp} gets each run that may be dead, and {@code certified} each run that is, both on this thread. */
+    public LifelineCaller(String node, Lease lease, Time time, Consumer<RunId> hungUp, Consumer<RunId> certified) {
+        this.node = node;
+        this.time = time;
+        this.hungUp = hungUp;
+        this.certified = certified;
+        this.certificates = new Certificates(lease.nanos(), LifelineCaller::nonce);
+        OsRefusal.prepare();
+        try {
+            this.selector = Selector.open();
+        } catch (IOException e) {
+            throw new IllegalStateException("This process can open no more files: " + e.getMessage(), e);
+        }
+        Daemons.shared("highlander-lifelines " + node, this::run).start();
+    }
+
+    private static byte[] nonce() {
+        byte[] nonce = new byte[LifelineProof.NONCE];
+        RANDOM.nextBytes(nonce);
+        return nonce;
+    }
+
+    /** Replaces the runs that are asked. May be called from any thread. */
+    public void watch(Set<Announcement> names) {
+        inbox.add(() -> certificates.watch(names, now()));
+        selector.wakeup();
+    }
+
+    /** The number of processes that have answered lately. */
+    public int answering() {
+        return answering;
+    }
+
+    /** Ends the thread. May be called from any thread. */
+    public void close() {
+        closed = true;
+        selector.wakeup();
+    }
+
+    /** A clock that also counts suspended time, so that an answer from before a sleep counts as old. */
+    private long now() {
+        long leap = time.leap();
+        return time.nanos() + leap;
+    }
+
+    private void run() {
+        try (selector) {
+            while (!closed) {
+                try {
+                    turn();
+                } catch (IOException | RuntimeException e) {
+                    LOG.log(Level.WARNING, "node " + node + ": asking other nodes whether they live had trouble.", e);
+                    LockSupport.parkNanos(PAUSE_NANOS);
+                }
+            }
+            for (Call call : List.copyOf(calls.values())) {
+                hangUp(call.number);
+            }
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "A selector can't be closed.", e);
+        }
+    }
+
+    private void turn() throws IOException {
+        boolean unused = Thread.interrupted(); // otherwise select would not wait
+        long wake = certificates.wakeAt();
+        long wait = wake == Long.MAX_VALUE ? LONGEST_WAIT_MILLIS : (wake - now()) / 1_000_000 + 1;
+        if (inbox.isEmpty() && wait > 0) {
+            selector.select(Math.min(LONGEST_WAIT_MILLIS, wait));
+        } else {
+            selector.selectNow();
+        }
+        for (SelectionKey key : Set.copyOf(selector.selectedKeys())) {
+            if (key.isValid() && key.attachment() instanceof Call call) {
+                if (key.isConnectable()) {
+                    connect(key, call);
+                } else if (key.isReadable()) {
+                    read(call);
+                }
+            }
+        }
+        selector.selectedKeys().clear();
+        for (Runnable work = inbox.poll(); work != null; work = inbox.poll()) {
+            work.run();
+        }
+        certificates.at(now());
+        for (List<Action> all = certificates.takeActions(); !all.isEmpty(); all = certificates.takeActions()) {
+            all.forEach(this::carryOut);
+        }
+        answering = certificates.answering(now());
+    }
+
+    private void carryOut(Action action) {
+        if (action instanceof Action.Dial dial) {
+            dial(dial);
+        } else if (action instanceof Action.Challenge challenge) {
+            challenge(challenge);
+        } else if (action instanceof Action.HangUp hangUp) {
+            hangUp(hangUp.connection());
+        } else if (action instanceof Action.Answers lives) {
+            LOG.log(
+                    Level.INFO,
+                    "node {0}: the process that runs as {1} answers where it is asked whether it lives.",
+                    node,
+                    lives.run());
+        } else if (action instanceof Action.HungUp gone) {
+            hungUp.accept(gone.run());
+        } else if (action instanceof Action.Certified dead) {
+            certified.accept(dead.run()); // first, because the first log line of a JVM takes longer than a takeover
+            LOG.log(
+                    Level.INFO,
+                    "node {0}: the process that ran as {1} is dead, since it is refused where it answered.",
+                    node,
+                    dead.run());
+        }
+    }
+
+    private void dial(Action.Dial dial) {
+        SocketChannel channel = null;
+        try {
+            channel = SocketChannel.open();
+            channel.configureBlocking(false);
+            Call call = new Call(dial.connection(), channel);
+            calls.put(call.number, call);
+            boolean at = channel.connect(LifelineProof.socket(dial.to()));
+            SelectionKey unused = channel.register(selector, at ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, call);
+            if (at) {
+                connected(call);
+            }
+        } catch (IOException | RuntimeException e) {
+            // A RuntimeException comes from an address of a kind that this JVM does not support.
+            notConnected(dial.connection(), channel, e);
+        }
+    }
+
+    private void connect(SelectionKey key, Call call) {
+        try {
+            if (call.channel.finishConnect()) {
+                key.interestOps(SelectionKey.OP_READ);
+                connected(call);
+            }
+        } catch (IOException e) {
+            notConnected(call.number, call.channel, e);
+        }
+    }
+
+    private void connected(Call call) throws IOException {
+        certificates.connected(call.number, (InetSocketAddress) call.channel.getLocalAddress(), now());
+    }
+
+    private void notConnected(long number, @Nullable SocketChannel channel, Exception why) {
+        calls.remove(number);
+        close(channel);
+        if (why instanceof ConnectException refusal && OsRefusal.isRefusal(refusal)) {
+            certificates.refused(number, now());
+        } else {
+            certificates.failed(number, now());
+        }
+    }
+
+    private void challenge(Action.Challenge challenge) {
+        Call call = calls.get(challenge.connection());
+        if (call == null) {
+            return;
+        }
+        try {
+            // So few bytes are sent at once, or something is wrong.
+            if (call.channel.write(ByteBuffer.wrap(challenge.bytes())) < LifelineProof.CHALLENGE) {
+                hangUp(call.number);
+                certificates.failed(call.number, now());
+            }
+        } catch (IOException e) {
+            // Nobody can tell how the connection ended: after it has reported a reset once, Linux reports an end of
+            // stream.
+            end(call, false);
+        }
+    }
+
+    private void read(Call call) {
+        try {
+            int count = call.channel.read(call.answer);
+            if (count < 0) {
+                end(call, true);
+            } else if (!call.answer.hasRemaining()) {
+                byte[] answer = call.answer.array().clone();
+                call.answer.clear();
+                certificates.answered(call.number, answer, now());
+            }
+        } catch (IOException e) {
+            end(call, false);
+        }
+    }
+
+    private void end(Call call, boolean orderly) {
+        hangUp(call.number);
+        certificates.ended(call.number, orderly, now());
+    }
+
+    private void hangUp(long number) {
+        Call call = calls.remove(number);
+        if (call != null) {
+            close(call.channel);
+        }
+    }
+
+    private static void close(@Nullable SocketChannel channel) {
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            // It is gone one way or the other.
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package dev.highlander.postgres.internal.certificate;
+
+import dev.highlander.postgres.ListenAddress;
+import dev.highlander.postgres.RunId;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.HexFormat;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The messages on a lifeline: a challenge of 24 bytes, of which eight are always the same, and an answer of 32 bytes.
+ * Only the process with the right run id can give it.
+ *
+ * <p>The answer contains both addresses of the connection, as each side sees them. So no answer is right if something
+ * between them translates addresses or makes a second connection.
+ */
+public final class LifelineProof {
+    public static final int NONCE = 16;
+    public static final int ANSWER = 32;
+    public static final int CHALLENGE = 8 + NONCE;
+
+    private static final byte[] GREETING = "HLlife1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] LABEL = "highlander lifeline 1".getBytes(StandardCharsets.US_ASCII);
+    private static final String ALGORITHM = "HmacSHA256";
+
+    private LifelineProof() {}
+
+    /** The socket address at which a lifeline listens. */
+    public static InetSocketAddress socket(ListenAddress at) {
+        return new InetSocketAddress(at.address(), at.port());
+    }
+
+    /** The challenge with that nonce. */
+    public static byte[] challenge(byte[] nonce) {
+        byte[] challenge = new byte[CHALLENGE];
+        System.arraycopy(GREETING, 0, challenge, 0, GREETING.length);
+        System.arraycopy(nonce, 0, challenge, GREETING.length, NONCE);
+        return challenge;
+    }
+
+    /** Whether a challenge can begin with the first {@code length} of these bytes. */
+    static boolean canBegin(byte[] bytes, int length) {
+        for (int i = 0; i < Math.min(length, GREETING.length); i++) {
+            if (bytes[i] != GREETING[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The answer of {@code run}, reached at {@code at} by {@code from}, to a whole challenge. */
+    public static byte[] answer(RunId run, InetSocketAddress at, InetSocketAddress from, byte[] challenge) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(HexFormat.of().parseHex(run.hex()), ALGORITHM));
+            mac.update(LABEL);
+            mac.update(challenge);
+            update(mac, at);
+            update(mac, from);
+            return mac.doFinal();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("This Java runtime has no HMAC-SHA256, which every one must have.", e);
+        }
+    }
+
+    private static void update(Mac mac, InetSocketAddress end) {
+        byte[] address = end.getAddress().getAddress();
+        mac.update((byte) address.length);
+        mac.update(address);
+        mac.update((byte) (end.getPort() >> 8));
+        mac.update((byte) end.getPort());
+    }
+}

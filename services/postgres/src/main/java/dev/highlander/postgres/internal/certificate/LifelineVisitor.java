@@ -1,0 +1,85 @@
+package dev.highlander.postgres.internal.certificate;
+
+import dev.highlander.lock.Lease;
+
+/**
+ * Decides about one connection to a {@code Lifeline}: what its bytes mean, and how long it may stay. It has no threads,
+ * no I/O and no clock. Times are in nanoseconds.
+ */
+public final class LifelineVisitor {
+    /** How long a whole challenge may take. */
+    static final long PATIENCE_NANOS = 10_000_000_000L;
+    /**
+     * How long a standby may be silent between two challenges. It comes again within its lease, however long that is. A
+     * connection that ends earlier could be taken for the death of this process.
+     */
+    static final long IDLE_NANOS = Lease.MAX.toNanos();
+    /** A standby asks a few times a lease. */
+    public static final int CHALLENGES_A_SECOND = 50;
+
+    private static final long SECOND = 1_000_000_000L;
+
+    private final byte[] came = new byte[LifelineProof.CHALLENGE];
+    private int length;
+    private long deadline;
+    private long second;
+    private int inSecond;
+
+    public LifelineVisitor(long now) {
+        deadline = now + PATIENCE_NANOS;
+        second = now;
+    }
+
+    /** The decision about a byte. */
+    public enum Verdict {
+        /** More of the challenge has to come. */
+        MORE,
+        /** It is whole: {@link #challenge()} is to be answered. */
+        ANSWER,
+        /** It is no challenge, or one too many: the connection is to be closed. */
+        FOREIGN
+    }
+
+    public Verdict next(byte one, long now) {
+        came[length++] = one;
+        if (!LifelineProof.canBegin(came, length)) {
+            return Verdict.FOREIGN;
+        }
+        if (length < LifelineProof.CHALLENGE) {
+            deadline = length == 1 ? now + PATIENCE_NANOS : deadline;
+            return Verdict.MORE;
+        }
+        length = 0;
+        deadline = now + IDLE_NANOS;
+        if (now - second >= SECOND) {
+            second = now;
+            inSecond = 0;
+        }
+        return ++inSecond > CHALLENGES_A_SECOND ? Verdict.FOREIGN : Verdict.ANSWER;
+    }
+
+    /** How many bytes there are up to the end of a challenge. */
+    public int missing() {
+        return LifelineProof.CHALLENGE - length;
+    }
+
+    /** The one that was just found whole. */
+    public byte[] challenge() {
+        return came.clone();
+    }
+
+    /** The answer can't be sent at once. It may take as long as a challenge. */
+    public void answering(long now) {
+        deadline = now + PATIENCE_NANOS;
+    }
+
+    /** The answer is gone. */
+    public void answered(long now) {
+        deadline = now + IDLE_NANOS;
+    }
+
+    /** When the connection is to be closed if nothing more comes of it. */
+    public long deadline() {
+        return deadline;
+    }
+}

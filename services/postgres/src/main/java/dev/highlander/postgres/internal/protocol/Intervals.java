@@ -1,0 +1,55 @@
+package dev.highlander.postgres.internal.protocol;
+
+import dev.highlander.lock.Lease;
+import java.time.Duration;
+
+/** The intervals and limits that follow from a lease. The protocol and the published bounds share them. */
+public final class Intervals {
+    private static final long SECOND = 1_000_000_000L;
+
+    /** The first pause between two attempts to connect. It doubles up to {@link #LONGEST_RETRY_NANOS}. */
+    public static final long FIRST_RETRY_NANOS = SECOND / 20;
+
+    public static final long LONGEST_RETRY_NANOS = SECOND;
+
+    /** The pause where somebody has to change something first. */
+    public static final long REFUSED_RETRY_NANOS = 5 * SECOND;
+
+    /** Repeated work comes up to half of its interval earlier or later, so that nodes do not work in step. */
+    private static final double LEAST_JITTER = 0.5;
+
+    public static final double MOST_JITTER = 1.5;
+
+    private Intervals() {}
+
+    /** How long the server waits for a silent node before it ends its session: 1.1 leases, in milliseconds. */
+    public static long silenceMillis(Lease lease) {
+        return lease.length().toMillis() * 11 / 10;
+    }
+
+    /** From one try to the next, on average: a second, or half a short lease; in nanoseconds. */
+    public static long poll(Lease lease) {
+        return Math.min(SECOND, lease.nanos() / 2);
+    }
+
+    /** From one check to the next on a node that holds nothing, in nanoseconds. */
+    public static long idleHeartbeat(Lease lease) {
+        return lease.nanos() / 2;
+    }
+
+    /** An interval with its jitter; {@code random} is in [0, 1). */
+    public static long jittered(long interval, double random) {
+        return (long) (interval * (LEAST_JITTER + (MOST_JITTER - LEAST_JITTER) * random));
+    }
+
+    /** How long one host may leave an attempt to connect without an answer, in whole seconds. */
+    public static Duration connectLimit(Lease lease) {
+        return Duration.ofSeconds(Math.max(1, (lease.replyLimit() + SECOND - 1) / SECOND));
+    }
+
+    /** Formats a time for a message, without rounding. */
+    public static String words(Duration time) {
+        long millis = time.toMillis();
+        return millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms";
+    }
+}

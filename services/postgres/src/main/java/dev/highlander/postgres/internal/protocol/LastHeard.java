@@ -1,0 +1,116 @@
+package dev.highlander.postgres.internal.protocol;
+
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.RunId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The last message about each lock, as heard on one session without a gap. */
+final class LastHeard {
+    /** The most locks that are remembered. Missing evidence only costs a settle. */
+    static final int MEMORY = 1 << 17;
+
+    private final Map<LockId, Said> heard = new HashMap<>();
+    private @Nullable Said latest;
+    /** The announced runs of keys that are wanted here, and how many of them each runs. */
+    private final Map<Announcement, Integer> runners = new HashMap<>();
+
+    private boolean runnersChanged;
+
+    /**
+     * A message that a term starts, or that its child is down.
+     *
+     * @param clean it is down
+     * @param backend whose session said so
+     * @param by who runs it and can be asked whether it lives
+     */
+    record Said(
+            boolean clean,
+            int backend,
+            long token,
+            @Nullable Announcement by) {
+        /** Whether {@code other} says the same. */
+        boolean says(@Nullable Said other) {
+            return other != null
+                    && clean == other.clean
+                    && backend == other.backend
+                    && token == other.token
+                    && Objects.equals(by, other.by);
+        }
+    }
+
+    void forget() {
+        heard.clear();
+        runners.clear();
+        runnersChanged = true;
+    }
+
+    /** {@code isWanted} is whether somebody here wants that lock. */
+    void remember(LockId lock, Said what, boolean isWanted) {
+        if (heard.size() < MEMORY || heard.containsKey(lock)) {
+            latest = what.says(latest) ? latest : what; // the same of thousands that began together
+            Said before = heard.put(lock, latest);
+            if (isWanted) {
+                count(latest, 1);
+                count(before, -1);
+            }
+        }
+    }
+
+    @Nullable
+    Said of(LockId lock) {
+        return heard.get(lock);
+    }
+
+    boolean isClean(LockId lock) {
+        Said last = heard.get(lock);
+        return last != null && last.clean;
+    }
+
+    /** The run that was named in the last {@code run} of a lock, if nothing was said after it. */
+    @Nullable
+    RunId lastProcess(LockId lock) {
+        Said last = heard.get(lock);
+        return last == null || last.clean || last.by == null ? null : last.by.run();
+    }
+
+    /** The token of the term in which that backend runs that lock's child. */
+    OptionalLong token(LockId lock, int holder) {
+        Said last = heard.get(lock);
+        return last == null || last.clean || last.backend != holder
+                ? OptionalLong.empty()
+                : OptionalLong.of(last.token);
+    }
+
+    void wanted(LockId lock) {
+        count(heard.get(lock), 1);
+    }
+
+    void unwanted(LockId lock) {
+        count(heard.get(lock), -1);
+    }
+
+    /** Whether {@link #takeRunners} would give others than at the last call. */
+    boolean haveRunnersChanged() {
+        return runnersChanged;
+    }
+
+    /** The announced runs of keys that are wanted here. */
+    Set<Announcement> takeRunners() {
+        runnersChanged = false;
+        return new HashSet<>(runners.keySet());
+    }
+
+    private void count(@Nullable Said last, int more) {
+        if (last != null && last.by != null) {
+            int before = runners.getOrDefault(last.by, 0);
+            runners.merge(last.by, more, (a, b) -> a + b == 0 ? null : a + b);
+            runnersChanged |= before == 0 || before + more == 0;
+        }
+    }
+}

@@ -1,0 +1,761 @@
+package dev.highlander.postgres.internal.protocol;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.protocol.LastHeard.Said;
+import dev.highlander.postgres.internal.protocol.Presence.Standing;
+import dev.highlander.postgres.internal.protocol.Tenures.Tenure;
+import dev.highlander.spi.Sent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides about all keys of one node on one Postgres session. Events and the time go in, requests and notices come out.
+ * It has no threads, no I/O and no clock.
+ *
+ * <p>A granted lock does not permit a start yet. The server may have taken it from a holder that does not know. So the
+ * new holder waits until the lease of the old one has certainly ended. This is the <em>settle</em>. It is skipped if
+ * the last message about the lock before the grant was {@code clean}, heard on a LISTEN without a gap. Then the old
+ * child was down before the lock was given back. The ledger can show the same. The rules have the numbers of the
+ * specification in {@code proof/spec}:
+ *
+ * <ol>
+ *   <li>The transaction that grants a lock also sends {@code mark}, and the session reads notifications up to it. There is
+ *       evidence if the last {@code run} or {@code clean} of the lock before it is {@code clean}. What an earlier session
+ *       heard does not count.
+ *   <li>A hold with evidence, or settled, begins its term: it gets a token. Then it sends {@code run}, and only the
+ *       reply to that makes it startable. So once a term has begun, every earlier term's child is down.
+ *   <li>Only a term that has begun sends {@code clean}, after its child has stopped. The lock becomes free when the
+ *       transaction of {@code clean} ends, no sooner. A hold that is given up before its term has begun is only unlocked.
+ *   <li>{@code run} and {@code clean} come from statements that see this session's own lock; where they say nothing,
+ *       the lock is lost.
+ *   <li>The settle counts from the receipt of the grant's reply, for each hold anew.
+ *   <li>Trust counts from the <em>sending</em> of a check that was then confirmed.
+ *   <li>The ledger is read after the reply to the grant; {@link LedgerView} says what counts.
+ * </ol>
+ *
+ * One request is under way at a time. The caller asks {@link #next}, executes the request, calls {@link #reply}, and then
+ * passes the notifications that came with the reply to {@link #heard}. The reply comes first because it names the mark to
+ * listen for. Any error ends the session by {@link #disconnected}.
+ *
+ * <p>Tests override the methods named {@code …Of} and {@link #forgetWhatWasHeard}, and then find two running copies.
+ */
+public class PostgresProtocol {
+    /** The most locks in one statement of a session that has few, so that no statement delays a check for long. */
+    public static final int BATCH = 1000;
+
+    /**
+     * At the end of each transaction, the server walks through all locks of the session. So a session that has many may have
+     * this part of them in one statement, which then takes about as long as a check. Otherwise the work would grow with the
+     * square of their number.
+     */
+    private static final int PART = 8;
+
+    /** The most locks in any statement. With a ledger, each may take 50 µs, and the reply has a limit. */
+    private static final int LARGEST_BATCH = 10_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** The claims of this node for one lock, the next one first, and the hold of one of them. */
+    private static final class Contest {
+        private final LockId lock;
+        /** Replaced at each change. There may be thousands of contests, and nearly all of them have one claim. */
+        private List<Long> claims = List.of();
+
+        private @Nullable Tenure held;
+
+        Contest(LockId lock) {
+            this.lock = lock;
+        }
+
+        void join(Long claim) {
+            List<Long> more = new ArrayList<>(claims);
+            more.add(claim);
+            claims = List.copyOf(more);
+        }
+
+        boolean leave(long claim) {
+            List<Long> fewer = new ArrayList<>(claims);
+            boolean was = fewer.remove(claim);
+            claims = List.copyOf(fewer);
+            return was;
+        }
+    }
+
+    private final Lease lease;
+    private final Map<LockId, Contest> contests = new LinkedHashMap<>();
+    private final Map<Long, LockId> claims = new HashMap<>();
+    private final Tenures tenures;
+    private final LastHeard lastHeard = new LastHeard();
+    private final TrySchedule tries;
+    private final List<Notice> notices = new ArrayList<>();
+    private final Set<Long> lasting = new HashSet<>();
+    private final Set<RunId> certified = new HashSet<>();
+    private @Nullable Supplier<@Nullable Announcement> announcement;
+    private boolean asks;
+    /** The last hold that was announced to nodes that asked; NEVER while nobody asks. */
+    private long toldUpTo = NEVER;
+
+    private long lastHold;
+    /** The number of the mark that must be heard before the latest grants are judged; 0 if there is none. */
+    private long markDue;
+
+    private long markBy;
+    /** The greatest token that this session has heard from others for keys wanted here. */
+    private long latestToken;
+
+    private int backend;
+    private boolean connected;
+    private boolean closing;
+    private boolean keepsLedger;
+    private long openAt = Long.MAX_VALUE;
+    private long beatAt;
+    /**
+     * The last check was so slow that the next one is due. One other request goes first, or nothing but checks would be
+     * sent. While a child runs, checks go first, because its lease depends on them.
+     */
+    private boolean othersFirst;
+    /** The server could not carry out a request. Until the next check, this node only gives locks back. */
+    private boolean hindered;
+
+    /** {@code random} gives numbers in [0, 1). */
+    public PostgresProtocol(Lease lease, LockId leaseLock, DoubleSupplier random) {
+        this.lease = lease;
+        this.tenures = new Tenures(leaseLock);
+        this.tries = new TrySchedule(lease, random);
+    }
+
+    /**
+     * Names a process in each {@code run} that can be asked whether it lives. Call this before the first connection.
+     *
+     * @param by gives the process that runs children here at the moment; null if it can't be asked
+     */
+    public void announcing(Supplier<@Nullable Announcement> by) {
+        announcement = by;
+    }
+
+    // What claimants want.
+
+    void claim(long claim, LockId lock) {
+        claim(claim, lock, true);
+    }
+
+    /** {@code diesWithProcess} is whether the child certainly ends with this process. */
+    public void claim(long claim, LockId lock, boolean diesWithProcess) {
+        if (closing) {
+            return;
+        }
+        Long id = claim; // one object, wherever it is kept
+        if (!diesWithProcess) {
+            lasting.add(id);
+        }
+        Contest contest = contest(lock);
+        claims.put(id, contest.lock);
+        contest.join(id);
+        wantNow(lock);
+    }
+
+    public void withdraw(long claim) {
+        LockId lock = claims.remove(claim);
+        lasting.remove(claim);
+        if (lock == null) {
+            return;
+        }
+        Contest contest = contest(lock);
+        contest.leave(claim);
+        if (contest.held != null && contest.held.claim == claim && !contest.held.told) {
+            giveUp(contest.held); // released unseen
+        }
+        forgetIfIdle(lock, contest);
+    }
+
+    public void release(long hold) {
+        Tenure held = tenures.get(hold);
+        if (held != null) {
+            giveUp(held);
+        }
+    }
+
+    private void giveUp(Tenure held) {
+        tenures.giveUp(held);
+        if (held.phase() == Phase.GONE) {
+            remove(held);
+        }
+    }
+
+    /** Withdraws every claim; the session is to be kept until {@link #isFinished}. */
+    public void close() {
+        closing = true;
+        List.copyOf(claims.keySet()).forEach(this::withdraw);
+    }
+
+    public boolean isFinished() {
+        return closing && tenures.isEmpty();
+    }
+
+    /** The standing of this session for a lock that is wanted or held here. */
+    public Standing standing(LockId lock) {
+        Phase phase = phase(lock);
+        if (phase == null || phase == Phase.GONE) {
+            return Standing.WAITING;
+        }
+        return phase == Phase.STARTABLE ? Standing.RUNNING : Standing.HOLDING;
+    }
+
+    /** The phase of a lock that is held here, otherwise null. */
+    public @Nullable Phase phase(LockId lock) {
+        Contest contest = contests.get(lock);
+        return contest == null || contest.held == null ? null : contest.held.phase();
+    }
+
+    /** The number of locks in that phase. */
+    public int count(Phase phase) {
+        return tenures.view(phase).size();
+    }
+
+    /** The token of the term in which that backend runs that lock's child, if this session has heard of it. */
+    public OptionalLong tokenHeard(LockId lock, int holder) {
+        return lastHeard.token(lock, holder);
+    }
+
+    /** The greatest token that others have announced for keys wanted here; empty if this node waits for no key. */
+    public OptionalLong tokenToExceed() {
+        return contests.size() > tenures.size() ? OptionalLong.of(latestToken) : OptionalLong.empty();
+    }
+
+    // What becomes of the session.
+
+    public void connected(int backendPid, long now) {
+        connected = true;
+        backend = backendPid;
+        markDue = 0;
+        latestToken = 0;
+        keepsLedger = false;
+        openAt = Long.MAX_VALUE;
+        asks = announcement != null;
+        toldUpTo = NEVER;
+        beatAt = now;
+        hindered = false;
+        tries.allAt(now);
+    }
+
+    /**
+     * The session that was just connected keeps a ledger, in which no node's lease is longer than {@code ceiling}.
+     *
+     * <p>After a settle of that lease, every child is down that was started without the ledger or in an earlier history
+     * of the server.
+     */
+    public void keepsLedger(Lease ceiling, long now) {
+        keepsLedger = true;
+        openAt = openAtOf(ceiling, now);
+    }
+
+    long openAtOf(Lease ceiling, long connectedAt) {
+        return connectedAt + ceiling.settle();
+    }
+
+    /** The session is over. Its socket is closed, or will be at once. */
+    public void disconnected(Loss why) {
+        if (!connected) {
+            return;
+        }
+        connected = false;
+        forgetWhatWasHeard();
+        for (Tenure held : tenures.all()) {
+            if (held.phase() == Phase.GONE) {
+                continue;
+            }
+            tenures.become(held, Phase.GONE);
+            if (!held.told || held.isGivenUp()) {
+                remove(held);
+            } else {
+                notices.add(new Notice.Lost(held.id, why));
+            }
+        }
+    }
+
+    void forgetWhatWasHeard() {
+        lastHeard.forget();
+        tries.noneSoon();
+    }
+
+    // What is heard.
+
+    public void heard(int sender, String payload, long now) {
+        Message message = Message.parse(payload);
+        if (!connected || message == null) {
+            return;
+        }
+        if (message instanceof Message.Mark mark) {
+            if (sender == backend && markDue > 0 && mark.number() == markDue) {
+                marked(now);
+            }
+        } else if (message instanceof Message.Run run) {
+            if (!keepsLedger && run.leaseMillis() != lease.length().toMillis()) {
+                distrust(ProtocolProblems.leaseDiffers(lease, run.leaseMillis()));
+            } else {
+                remember(run.lock(), new Said(false, sender, run.token(), run.by()));
+                if (sender != backend && contests.containsKey(run.lock())) {
+                    latestToken = Math.max(latestToken, run.token());
+                }
+                tries.notSoon(run.lock());
+            }
+        } else if (message instanceof Message.Clean clean) {
+            Said before = lastHeard.of(clean.lock());
+            if (before == null || before.clean() || (before.backend() == sender && before.token() == clean.token())) {
+                remember(clean.lock(), new Said(true, sender, clean.token(), null));
+            }
+        } else if (message instanceof Message.Ask) {
+            toldUpTo = sender == backend ? toldUpTo : 0;
+        } else if (message instanceof Message.Free free) {
+            if (contests.containsKey(free.lock())) {
+                tries.freed(free.lock(), now);
+            }
+        }
+    }
+
+    private void remember(LockId lock, Said what) {
+        Contest contest = contests.get(lock);
+        lastHeard.remember(contest == null ? lock : contest.lock, what, contest != null);
+    }
+
+    /** The runs that last said they run a key that is wanted here, if they have changed since the last call. */
+    public Optional<Set<Announcement>> takeRunners() {
+        if (announcement == null || !lastHeard.haveRunnersChanged()) {
+            return Optional.empty();
+        }
+        Set<Announcement> names = lastHeard.takeRunners();
+        Announcement own = announcement.get();
+        names.removeIf(by -> own != null && by.run().equals(own.run()));
+        return Optional.of(names);
+    }
+
+    /** That run is certainly dead. So are the children of all terms that it ran last. */
+    public void certified(RunId run, long now) {
+        if (certified.size() < LastHeard.MEMORY) {
+            certified.add(run);
+        }
+        for (Tenure held : tenures.in(Phase.SETTLING)) {
+            if (run.equals(held.after) && run.equals(lastProcess(held.lock))) {
+                held.startNotBefore = Math.min(held.startNotBefore, now);
+            }
+        }
+    }
+
+    /** That run may be dead, so its keys may come free at any moment. They are tried often for a while. */
+    public void hungUp(RunId run, long now) {
+        tries.soon(
+                contests.keySet().stream()
+                        .filter(lock -> run.equals(lastProcess(lock)))
+                        .toList(),
+                now);
+    }
+
+    /** The run that was named in the last {@code run} of a lock, if nothing was said after it. */
+    @Nullable
+    RunId lastProcess(LockId lock) {
+        return lastHeard.lastProcess(lock);
+    }
+
+    /** All messages from before the latest grants have been heard. */
+    private void marked(long now) {
+        markDue = 0;
+        for (Tenure held : tenures.in(Phase.GRANTED)) {
+            held.after = lastHeard.lastProcess(held.lock);
+            boolean evidence = lastHeard.isClean(held.lock);
+            if (keepsLedger && !evidence && !isCertified(held)) {
+                tenures.become(held, Phase.HEARD);
+            } else {
+                settle(held, evidence ? Optional.empty() : Optional.of(lease), now);
+            }
+        }
+    }
+
+    private void read(LedgerView ledger, long now) {
+        for (Tenure held : tenures.in(Phase.READING)) {
+            settle(held, leaseLeftOf(ledger, held.lock), now);
+        }
+    }
+
+    /** {@code left} is the longest lease that an earlier child may still have; empty if every earlier child has stopped. */
+    private void settle(Tenure held, Optional<Lease> left, long now) {
+        tenures.become(held, Phase.SETTLING);
+        boolean proven = left.isEmpty() || isCertified(held);
+        held.startNotBefore = startNotBeforeOf(proven, left.orElse(lease), held.settlesFrom, now);
+        if (!held.isGivenUp()) {
+            held.told = true;
+            notices.add(new Notice.Granted(held.claim, held.id, held.lock, held.startNotBefore, held.sent));
+        }
+    }
+
+    private boolean isCertified(Tenure held) {
+        return held.after != null && certified.contains(held.after);
+    }
+
+    Optional<Lease> leaseLeftOf(LedgerView ledger, LockId lock) {
+        return ledger.leaseLeft(lock, lease);
+    }
+
+    long startNotBeforeOf(boolean evidence, Lease before, long settlesFrom, long now) {
+        return evidence ? now : settlesFrom + before.settle();
+    }
+
+    // What to do next.
+
+    /** The request to execute now, if any is due. */
+    public @Nullable Request next(long now) {
+        if (!connected) {
+            return null;
+        }
+        if (markDue > 0 && now > markBy) {
+            distrust(ProtocolProblems.deaf());
+            return null;
+        }
+        boolean due = now >= beatAt;
+        Request other = due && !(othersFirst && nothingRuns()) ? null : nextOther(now);
+        othersFirst = false;
+        return other == null && due ? new Request.Beat(tenures.digest()) : other;
+    }
+
+    private boolean nothingRuns() {
+        return tenures.view(Phase.STARTABLE).stream().allMatch(held -> held.isGivenUp());
+    }
+
+    private @Nullable Request nextOther(long now) {
+        int batch = Math.max(BATCH, Math.min(LARGEST_BATCH, tenures.size() / PART));
+        List<Tenure> clean = tenures.givenUpIn(batch, Phase.STARTABLE, Phase.BEGUN);
+        if (!clean.isEmpty()) {
+            clean.forEach(held -> tenures.become(held, Phase.UNLOCKING));
+            return new Request.Clean(termsOf(clean));
+        }
+        List<Tenure> unlock = tenures.givenUpIn(batch, Phase.GRANTED, Phase.HEARD, Phase.SETTLING);
+        if (!unlock.isEmpty()) {
+            unlock.forEach(held -> tenures.become(held, Phase.UNLOCKING));
+            return new Request.Unlock(locksOf(unlock));
+        }
+        if (hindered) {
+            return null;
+        }
+        Collection<Tenure> begun = tenures.view(Phase.BEGUN);
+        if (!begun.isEmpty()) {
+            return run(begun.iterator().next().lasts);
+        }
+        if (asks) {
+            asks = false;
+            return new Request.Ask();
+        }
+        if (toldUpTo != NEVER) {
+            Request told = tell(batch);
+            if (told != null) {
+                return told;
+            }
+        }
+        List<Tenure> unread = tenures.in(Phase.HEARD, batch, held -> true);
+        if (!unread.isEmpty()) {
+            unread.forEach(held -> tenures.become(held, Phase.READING));
+            return new Request.Read(locksOf(unread));
+        }
+        List<Tenure> begin = tenures.in(Phase.SETTLING, batch, held -> !held.isGivenUp() && now >= held.startNotBefore);
+        if (!begin.isEmpty()) {
+            begin.forEach(held -> tenures.become(held, Phase.BEGINNING));
+            return new Request.Begin(locksOf(begin), latestTokenOf(begin));
+        }
+        if (now >= openAt) {
+            openAt = Long.MAX_VALUE;
+            return new Request.Open();
+        }
+        return nextTry(batch, now);
+    }
+
+    /** Every term says {@code run} before its child starts, so the last message about a lock names the latest token. */
+    private long latestTokenOf(List<Tenure> some) {
+        long latest = 0;
+        for (Tenure held : some) {
+            Said last = lastHeard.of(held.lock);
+            latest = Math.max(latest, last == null ? Long.MAX_VALUE : last.token());
+        }
+        return latest;
+    }
+
+    /**
+     * If {@code last}, announces the children that may outlive this process, otherwise the others. The {@code run} of the
+     * former names no process, because its death would not prove theirs.
+     */
+    private Request run(boolean last) {
+        Announcement by = announcement == null || last ? null : announcement.get();
+        List<Tenure> alike = tenures.in(Phase.BEGUN, Integer.MAX_VALUE, held -> held.lasts == last);
+        alike.forEach(held -> {
+            held.by = by;
+            tenures.become(held, Phase.ANNOUNCING);
+        });
+        return new Request.Run(termsOf(alike), by);
+    }
+
+    /** Announces the next batch of running children again, for nodes that came later. */
+    private @Nullable Request tell(int batch) {
+        Announcement by = announcement == null ? null : announcement.get();
+        List<Tenure> some = tenures.in(
+                Phase.STARTABLE,
+                batch,
+                held -> held.id > toldUpTo && !held.isGivenUp() && by != null && by.equals(held.by));
+        toldUpTo = some.size() < batch ? NEVER : some.get(batch - 1).id;
+        return by == null || some.isEmpty() ? null : new Request.Run(termsOf(some), by);
+    }
+
+    private @Nullable Request nextTry(int batch, long now) {
+        if (markDue > 0) {
+            return null;
+        }
+        List<LockId> locks = tries.next(contests.keySet(), this::isOpen, batch, now);
+        return locks.isEmpty() ? null : new Request.Try(locks);
+    }
+
+    /** Whether somebody here wants it, and nobody has it. */
+    private boolean isOpen(LockId lock) {
+        Contest contest = contests.get(lock);
+        return contest != null && contest.held == null;
+    }
+
+    /** The time at which {@link #next} is due if nothing happens before. */
+    public long wakeAt() {
+        if (!connected) {
+            return Long.MAX_VALUE;
+        }
+        if (hindered) {
+            return beatAt;
+        }
+        long wake = Math.min(beatAt, openAt);
+        if (markDue > 0) {
+            wake = Math.min(wake, markBy + 1);
+        } else if (!contests.isEmpty()) {
+            wake = Math.min(wake, tries.wakeAt());
+        }
+        for (Tenure held : tenures.view(Phase.SETTLING)) {
+            wake = Math.min(wake, held.startNotBefore);
+        }
+        return wake;
+    }
+
+    // What came of it.
+
+    public void reply(Request request, Reply reply, Sent sent, long now) {
+        if (!connected) {
+            return;
+        }
+        if (reply instanceof Reply.NotNow) {
+            notNow(request, now);
+        } else if (request instanceof Request.Beat && reply instanceof Reply.Checked checked) {
+            beat(checked.good(), sent, now);
+        } else if (request instanceof Request.Read && reply instanceof Reply.Read answer) {
+            read(answer.ledger(), now);
+        } else if (request instanceof Request.Read && reply instanceof Reply.Checked checked && !checked.good()) {
+            distrust(ProtocolProblems.inRecovery());
+        } else if (request instanceof Request.Open && reply instanceof Reply.Checked) {
+            // It is written, or another node was faster.
+        } else if (request instanceof Request.Try && reply instanceof Reply.Got got) {
+            got(got, sent, now);
+        } else if (request instanceof Request.Begin begin && reply instanceof Reply.Began began) {
+            began(begin, began);
+        } else if (request instanceof Request.Begin && reply instanceof Reply.HeldElsewhere elsewhere) {
+            postpone(elsewhere.locks(), now);
+        } else if (request instanceof Request.Ask && reply instanceof Reply.Checked) {
+            // It is heard, or nobody is there.
+        } else if (request instanceof Request.Run run && reply instanceof Reply.Did did) {
+            ran(run, did);
+        } else if (request instanceof Request.Clean clean && reply instanceof Reply.Did did) {
+            expect(clean.locks(), did.locks());
+            unlocked(clean.locks());
+        } else if (request instanceof Request.Unlock unlock && reply instanceof Reply.Did did) {
+            expect(unlock.locks(), did.locks());
+            unlocked(unlock.locks());
+        } else {
+            throw new IllegalArgumentException("A reply " + reply + " does not answer " + request + ".");
+        }
+    }
+
+    /** The server has done nothing of the request, so it is repeated later. */
+    private void notNow(Request request, long now) {
+        hindered = true;
+        if (request instanceof Request.Read) {
+            tenures.in(Phase.READING).forEach(held -> tenures.become(held, Phase.HEARD));
+        } else if (request instanceof Request.Begin) {
+            tenures.in(Phase.BEGINNING).forEach(held -> tenures.become(held, Phase.SETTLING));
+        } else if (request instanceof Request.Ask) {
+            asks = true;
+        } else if (request instanceof Request.Run) {
+            List<Tenure> first = tenures.in(Phase.ANNOUNCING);
+            first.forEach(held -> tenures.become(held, Phase.BEGUN));
+            toldUpTo = first.isEmpty() ? 0 : toldUpTo;
+        } else if (request instanceof Request.Open) {
+            openAt = now;
+        }
+    }
+
+    private void beat(boolean good, Sent sent, long now) {
+        if (good) {
+            notices.add(new Notice.Confirmed(trustFromOf(sent, now)));
+            beatAt = sent.at() + (tenures.isEmpty() ? Intervals.idleHeartbeat(lease) : lease.heartbeat());
+            othersFirst = now >= beatAt;
+            hindered = false;
+        } else {
+            distrust(ProtocolProblems.lockGone());
+        }
+    }
+
+    Sent trustFromOf(Sent sent, long receivedAt) {
+        return sent;
+    }
+
+    private void got(Reply.Got got, Sent sent, long now) {
+        if (!got.primary()) {
+            distrust(ProtocolProblems.inRecovery());
+            return;
+        }
+        for (LockId lock : got.locks()) {
+            Contest contest = contest(lock);
+            boolean wanted = !contest.claims.isEmpty();
+            long claim = wanted ? contest.claims.get(0) : -1;
+            Tenure held = new Tenure(
+                    ++lastHold, claim, lock, trustFromOf(sent, now), settleFromOf(sent, now), lasting.contains(claim));
+            contest.held = held;
+            tenures.add(held);
+            if (!wanted) {
+                giveUp(held);
+            }
+            beatAt = Math.min(beatAt, sent.at() + lease.heartbeat());
+        }
+        if (!got.locks().isEmpty()) {
+            markDue = got.mark();
+            markBy = now + lease.replyLimit();
+        }
+        tries.got(got.locks());
+    }
+
+    long settleFromOf(Sent sent, long receivedAt) {
+        return receivedAt;
+    }
+
+    private void began(Request.Begin begin, Reply.Began began) {
+        expect(begin.locks(), began.tokens().keySet());
+        for (Tenure held : tenures.in(Phase.BEGINNING)) {
+            Long token = began.tokens().get(held.lock);
+            if (token != null) {
+                held.token = token;
+                tenures.become(held, Phase.BEGUN);
+            }
+        }
+    }
+
+    /** These locks stay granted, so that the other lock service does not take their keys again. The others begin at once. */
+    private void postpone(Set<LockId> locks, long now) {
+        for (Tenure held : tenures.in(Phase.BEGINNING)) {
+            tenures.become(held, Phase.SETTLING);
+            if (locks.contains(held.lock)) {
+                held.startNotBefore = now + Intervals.poll(lease);
+            }
+        }
+    }
+
+    private void ran(Request.Run run, Reply.Did did) {
+        expect(run.locks(), did.locks());
+        for (Tenure held : tenures.in(Phase.ANNOUNCING)) {
+            tenures.become(held, Phase.STARTABLE);
+            if (!held.isGivenUp()) {
+                notices.add(new Notice.Startable(held.id, held.token));
+            }
+        }
+    }
+
+    private void unlocked(Collection<LockId> locks) {
+        for (LockId lock : locks) {
+            Contest contest = contests.get(lock);
+            if (contest != null && contest.held != null && contest.held.phase() == Phase.UNLOCKING) {
+                remove(contest.held);
+            }
+        }
+    }
+
+    private void expect(Collection<LockId> wanted, Set<LockId> done) {
+        if (!done.containsAll(wanted)) {
+            distrust(ProtocolProblems.lockGone());
+        }
+    }
+
+    private void distrust(Problem why) {
+        disconnected(Loss.REVOKED);
+        notices.add(new Notice.Distrusted(why));
+    }
+
+    /** The notices since the last call. */
+    public List<Notice> takeNotices() {
+        List<Notice> taken = List.copyOf(notices);
+        notices.clear();
+        return taken;
+    }
+
+    // Book-keeping.
+
+    private static List<LockId> locksOf(List<Tenure> some) {
+        List<LockId> locks = new ArrayList<>(some.size());
+        for (Tenure held : some) {
+            locks.add(held.lock);
+        }
+        return locks;
+    }
+
+    private static List<Request.Term> termsOf(List<Tenure> some) {
+        List<Request.Term> terms = new ArrayList<>(some.size());
+        for (Tenure held : some) {
+            terms.add(new Request.Term(held.lock, held.token));
+        }
+        return terms;
+    }
+
+    private Contest contest(LockId lock) {
+        Contest known = contests.get(lock);
+        if (known == null) {
+            known = new Contest(lock);
+            contests.put(lock, known);
+            lastHeard.wanted(lock);
+        }
+        return known;
+    }
+
+    private void wantNow(LockId lock) {
+        if (contests.containsKey(lock)) {
+            tries.now(lock);
+        }
+    }
+
+    private void remove(Tenure held) {
+        tenures.remove(held);
+        Contest contest = contest(held.lock);
+        contest.held = null;
+        if (contest.leave(held.claim)) {
+            contest.join(held.claim); // to the end: others in this process come first
+        }
+        wantNow(held.lock);
+        forgetIfIdle(held.lock, contest);
+    }
+
+    private void forgetIfIdle(LockId lock, Contest contest) {
+        if (contest.held == null && contest.claims.isEmpty() && contests.remove(lock) != null) {
+            lastHeard.unwanted(lock);
+            tries.never(lock);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package dev.highlander.postgres.internal.protocol;
+
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.RunId;
+import dev.highlander.spi.Sent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** All locks that this session has taken. They are also indexed by phase, because a step must not look at thousands. */
+final class Tenures {
+    /** A lock that this session has taken for one of its claims. */
+    static final class Tenure {
+        final long id;
+        final long claim;
+        final LockId lock;
+        final Sent sent;
+        final long settlesFrom;
+        /** Whether the child may outlive this process. */
+        final boolean lasts;
+
+        long startNotBefore = Long.MAX_VALUE;
+        /** The run whose death would make it startable. */
+        @Nullable
+        RunId after;
+        /** The run that was announced for it. */
+        @Nullable
+        Announcement by;
+
+        long token;
+        /** Its claimant knows of it. */
+        boolean told;
+
+        private Phase phase = Phase.GRANTED;
+        private boolean givenUp;
+
+        Tenure(long id, long claim, LockId lock, Sent sent, long settlesFrom, boolean lasts) {
+            this.id = id;
+            this.claim = claim;
+            this.lock = lock;
+            this.sent = sent;
+            this.settlesFrom = settlesFrom;
+            this.lasts = lasts;
+        }
+
+        Phase phase() {
+            return phase;
+        }
+
+        boolean isGivenUp() {
+            return givenUp;
+        }
+    }
+
+    private final LockId leaseLock;
+    private final Map<Long, Tenure> tenures = new LinkedHashMap<>();
+    private final Map<Phase, Set<Tenure>> byPhase = new EnumMap<>(Phase.class);
+    private final Set<Tenure> givenUp = new LinkedHashSet<>();
+    private @Nullable String digest;
+
+    /** {@code leaseLock} is one that every session has, whatever it holds. */
+    Tenures(LockId leaseLock) {
+        this.leaseLock = leaseLock;
+    }
+
+    void add(Tenure held) {
+        tenures.put(held.id, held);
+        byPhase(held.phase()).add(held);
+        digest = null;
+    }
+
+    void remove(Tenure held) {
+        tenures.remove(held.id);
+        byPhase(held.phase()).remove(held);
+        givenUp.remove(held);
+        digest = null;
+    }
+
+    void become(Tenure held, Phase next) {
+        byPhase(held.phase()).remove(held);
+        held.phase = next;
+        byPhase(next).add(held);
+        digest = next == Phase.GONE ? null : digest;
+    }
+
+    void giveUp(Tenure held) {
+        held.givenUp = true;
+        givenUp.add(held);
+    }
+
+    @Nullable
+    Tenure get(long id) {
+        return tenures.get(id);
+    }
+
+    int size() {
+        return tenures.size();
+    }
+
+    boolean isEmpty() {
+        return tenures.isEmpty();
+    }
+
+    Collection<Tenure> all() {
+        return List.copyOf(tenures.values());
+    }
+
+    /** A copy of those in that phase, so they may change meanwhile. */
+    List<Tenure> in(Phase phase) {
+        return List.copyOf(byPhase(phase));
+    }
+
+    /** The same without a copy. Do not change any of them meanwhile. */
+    Collection<Tenure> view(Phase phase) {
+        return byPhase(phase);
+    }
+
+    /** The first {@code most} that are in that phase and fit. */
+    List<Tenure> in(Phase phase, int most, Predicate<Tenure> fits) {
+        return first(byPhase(phase), most, fits);
+    }
+
+    /** The first {@code most} that were given up and are in one of these phases. */
+    List<Tenure> givenUpIn(int most, Phase... phases) {
+        List<Phase> wanted = List.of(phases);
+        return first(givenUp, most, held -> wanted.contains(held.phase()));
+    }
+
+    /** Uses no stream, because the first use of streams is slow and may be during a takeover. */
+    private static List<Tenure> first(Collection<Tenure> all, int most, Predicate<Tenure> fits) {
+        List<Tenure> some = new ArrayList<>();
+        for (Tenure held : all) {
+            if (some.size() == most) {
+                break;
+            }
+            if (fits.test(held)) {
+                some.add(held);
+            }
+        }
+        return some;
+    }
+
+    private Set<Tenure> byPhase(Phase phase) {
+        return byPhase.computeIfAbsent(phase, none -> new LinkedHashSet<>());
+    }
+
+    /** The digest of the locks that this session should hold, in the form in which the server computes it. */
+    String digest() {
+        String known = digest;
+        if (known == null) {
+            List<LockId> expected = new ArrayList<>(tenures.size() + 1);
+            expected.add(leaseLock);
+            for (Tenure held : tenures.values()) {
+                if (held.phase() != Phase.GONE) {
+                    expected.add(held.lock);
+                }
+            }
+            known = Digest.of(expected);
+            digest = known;
+        }
+        return known;
+    }
+}

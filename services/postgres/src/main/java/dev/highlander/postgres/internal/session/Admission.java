@@ -1,0 +1,226 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.postgres.internal.protocol.Intervals;
+import dev.highlander.postgres.internal.protocol.ProtocolProblems;
+import dev.highlander.postgres.internal.url.ServerSettings;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+
+/**
+ * The checks that a new session passes before anything is trusted to it. Each has its own {@link Problems problem}.
+ *
+ * <p>The settings make the server end the session of a silent node soon after its lease. They only make takeovers
+ * faster. Safety rests on the settle of the new holder, whatever the server does.
+ */
+public final class Admission {
+    /** CockroachDB and others give their own name. YugabyteDB adds to the version. */
+    private static final Pattern POSTGRES = Pattern.compile("PostgreSQL (?!\\S*-YB-|.*Redshift)");
+
+    private final Connection connection;
+    private final SessionSettings settings;
+    private final PoolerCheck poolerCheck;
+
+    /** A session whose server is not the one that the driver has logged in to has to pass {@code poolerCheck}. */
+    Admission(Connection connection, SessionSettings settings, PoolerCheck poolerCheck) {
+        this.connection = connection;
+        this.settings = settings;
+        this.poolerCheck = poolerCheck;
+    }
+
+    /**
+     * The result of an admission.
+     *
+     * @param backend the number of the session's backend
+     * @param timeline how to read the timeline of the server
+     * @param ledger the ledger that it keeps, or null
+     */
+    record Admitted(
+            int backend, Timeline timeline, @Nullable LedgerAccess ledger) {}
+
+    /** Readies the session. */
+    Admitted admit() throws Exception {
+        // Warnings of the log-in do not matter here. A collation of another version causes one each time.
+        connection.clearWarnings();
+        connection.setAutoCommit(true);
+        refuseOthers();
+        callServersOwn(connection);
+        int backend = identify();
+        applySettings();
+        takeLeaseLock();
+        Timeline timeline = timeline();
+        LedgerAccess access = ledger(timeline);
+        try (Statement statement = connection.createStatement()) {
+            listen(statement, settings.channel());
+        }
+        return new Admitted(backend, timeline, access);
+    }
+
+    /** Refuses other databases that speak the protocol of Postgres. Their locks may exclude nobody. */
+    private void refuseOthers() throws SQLException, RefusedException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select pg_catalog.version()")) {
+            row.next();
+            String version = row.getString(1);
+            if (!POSTGRES.matcher(version).lookingAt()) {
+                throw new RefusedException(Problems.notPostgres(version));
+            }
+        }
+    }
+
+    /**
+     * Readies a new connection, of a node or of a visitor. Puts the server's own functions first in the search path, and has the
+     * server end the session if its client is cut off.
+     */
+    static void callServersOwn(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("select pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', 'pg_catalog',"
+                    + " nullif(pg_catalog.current_setting('search_path'), '')), false)");
+        }
+        limitSilence(connection, Duration.ZERO);
+    }
+
+    /**
+     * Has the server end the session after a silence of {@code planned} and a default lease. A session behind a pooler is left
+     * alone, because the setting might reach other clients.
+     */
+    public static void limitSilence(Connection connection, Duration planned) throws SQLException {
+        long millis =
+                Math.min(Integer.MAX_VALUE, planned.plus(Lease.DEFAULT.length()).toMillis());
+        int backend = connection.unwrap(PGConnection.class).getBackendPID();
+        Query.one(connection, Sql.LIMIT_SILENCE + " and pg_backend_pid() = ?", Long.toString(millis), backend);
+    }
+
+    /** Listens to a channel. */
+    public static void listen(Statement statement, String channel) throws SQLException {
+        // This drops notifications that nobody reads any more. Otherwise older servers, such as 14.20 and 17.7, refuse
+        // to listen (58P01) if the transaction of one of them is frozen.
+        statement.execute("select pg_notification_queue_usage()");
+        statement.execute("listen \"" + channel + "\"");
+    }
+
+    /** Finds the ledger, or checks that there is none: nodes with a ledger rely on every node to write there. */
+    private @Nullable LedgerAccess ledger(Timeline timeline) throws SQLException, RefusedException {
+        if (settings.keepsLedger()) {
+            return new LedgerAdmission(connection, settings, timeline).admit();
+        }
+        List<LedgerAdmission.Found> kept = LedgerAdmission.all(connection, settings.namespace());
+        if (!kept.isEmpty()) {
+            throw new RefusedException(
+                    LedgerProblems.keptByOthers(kept.get(0).table().toString()));
+        }
+        return null;
+    }
+
+    /** Tries what a start will need. So a server that refuses it is found before a key is taken. */
+    private Timeline timeline() throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(Sql.EMIT);
+        }
+        return Timeline.of(connection);
+    }
+
+    private int identify() throws Exception {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(Sql.IDENTITY)) {
+            row.next();
+            int backend = row.getInt(1);
+            if (row.getInt(2) < 140_000) {
+                throw new RefusedException(Problems.tooOld(row.getString(3)));
+            }
+            if (row.getBoolean(4)) {
+                throw new RefusedException(ProtocolProblems.inRecovery());
+            }
+            if (row.getBoolean(5)) {
+                throw new RefusedException(Problems.readOnly());
+            }
+            if (settings.synchronous() && row.getString(7).isBlank()) {
+                throw new RefusedException(Problems.notSynchronous());
+            }
+            if (row.getInt(6) > 0) {
+                throw new RefusedException(Problems.locksHeld());
+            }
+            if (backend != connection.unwrap(PGConnection.class).getBackendPID()) {
+                poolerCheck.pass();
+            }
+            return backend;
+        }
+    }
+
+    private void applySettings() throws SQLException, RefusedException {
+        Lease lease = settings.lease();
+        Map<String, String> needed = ServerSettings.needed(lease);
+        // Only a warning tells of a cancelled wait for a standby. Lower levels say nothing about the result.
+        needed.put("client_min_messages", "warning");
+        Query.one(connection, Sql.LIMIT_SILENCE, Long.toString(Intervals.silenceMillis(lease)));
+        Map<String, String> useful = ServerSettings.useful(lease);
+        useful.put(
+                "application_name", DatabaseEncoding.ofSession(settings.node().name()));
+        // The statements are always the same, and each takes longer to plan than to execute.
+        useful.put("plan_cache_mode", "force_generic_plan");
+        useful.put("jit", "off");
+        for (Map.Entry<String, String> setting : needed.entrySet()) {
+            set(setting.getKey(), setting.getValue());
+        }
+        for (Map.Entry<String, String> setting : useful.entrySet()) {
+            try {
+                set(setting.getKey(), setting.getValue());
+            } catch (SQLException e) {
+                if (connection.isClosed()
+                        || e.getSQLState() == null
+                        || e.getSQLState().startsWith("08")) {
+                    throw e;
+                }
+            }
+        }
+        for (Map.Entry<String, String> setting : needed.entrySet()) {
+            String got = Query.one(connection, Sql.READ_SETTING, setting.getKey());
+            if (!setting.getValue().equals(got)) {
+                throw new RefusedException(Problems.settingLost(setting.getKey(), setting.getValue(), got));
+            }
+        }
+    }
+
+    private void set(String name, String value) throws SQLException {
+        Query.one(connection, "select set_config(?, ?, false)", name, value);
+    }
+
+    /**
+     * Rule 9: takes a shared lock whose second number is the lease. It shows all other nodes the lease of this one, even
+     * while this one is frozen, and whether it keeps a ledger. It also proves that the server has advisory locks. The
+     * look at the others comes second, so of two nodes that connect at once, at least one sees the other.
+     */
+    private void takeLeaseLock() throws SQLException, RefusedException {
+        int nodes = settings.leaseLock().classId();
+        int lease = settings.leaseLock().objId();
+        Query.one(connection, Sql.TAKE_SHARED_LOCK, nodes, lease);
+        if (!"1".equals(Query.one(connection, Sql.SHOWN_LEASE_LOCK, nodes, lease))) {
+            throw new RefusedException(Problems.locksNotShown());
+        }
+        String other = Query.one(connection, Sql.OTHER_LEASE, nodes, lease, lease);
+        if (other != null) {
+            refuseOther(Integer.parseInt(other));
+        }
+    }
+
+    /** {@code theirs} is another node's lease, negative if that one keeps the ledger. */
+    private void refuseOther(int theirs) throws RefusedException {
+        if (!settings.keepsLedger()) {
+            throw new RefusedException(
+                    theirs < 0
+                            ? LedgerProblems.othersKeepOne(-theirs)
+                            : ProtocolProblems.leaseDiffers(settings.lease(), theirs));
+        }
+        if (theirs > 0) {
+            throw new RefusedException(LedgerProblems.othersKeepNone(theirs));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.highlander.postgres.internal.session;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Callable;
+import org.postgresql.PGConnection;
+
+/** Makes new connections. One session uses each of them and closes it. */
+public interface Connector {
+    /** May block for {@code timeoutMillis}, or for as long as a source of the user's own takes. */
+    Link connect(long timeoutMillis) throws Exception;
+
+    /** Ends the attempt of another thread if that is possible, and makes all later ones fail. */
+    default void cancel() {}
+
+    /** The address of the server, without secrets. */
+    String where();
+
+    /** The number of hosts that one attempt to connect may ask. */
+    default int hosts() {
+        return 1;
+    }
+
+    /**
+     * A connection, and a way to end a wait on it. Closing it ends the session even if it came from a pool, because
+     * nobody else may get its locks and settings.
+     *
+     * @param connection the connection
+     * @param waker ends a wait for notifications, {@link Waker#NONE} if nothing can
+     */
+    record Link(Connection connection, Waker waker) implements AutoCloseable {
+        /** Ends the session in an orderly way. */
+        @Override
+        public void close() throws SQLException {
+            if (connection.unwrap(PGConnection.class) instanceof Connection own) {
+                own.close();
+            }
+            giveBack();
+        }
+
+        /** Closes the socket without a word. */
+        void abort() {
+            try {
+                connection.abort(Runnable::run);
+            } catch (SQLException | RuntimeException e) {
+                // It is not used any more.
+            }
+            giveBack();
+        }
+
+        /** Otherwise a pool would count it as in use for ever. */
+        private void giveBack() {
+            try {
+                connection.close();
+            } catch (SQLException | RuntimeException e) {
+                // The pool finds that it is closed.
+            }
+        }
+    }
+
+    /** Ends a wait for notifications from another thread. */
+    interface Waker {
+        /** Can't end a wait, so waits must be short. */
+        Waker NONE = new Waker() {
+            @Override
+            public void wake() {}
+
+            @Override
+            public void mayBeWoken(boolean may) {}
+        };
+
+        void wake();
+
+        void mayBeWoken(boolean may);
+    }
+
+    /** Takes connections from a function of the user. */
+    static Connector of(Callable<Connection> source) {
+        return new Connector() {
+            @Override
+            public Link connect(long timeoutMillis) throws Exception {
+                Connection connection = source.call();
+                if (connection == null) {
+                    throw new RefusedException(Problems.noConnection("The function that makes connections gave null."));
+                }
+                return new Link(connection, Waker.NONE);
+            }
+
+            @Override
+            public String where() {
+                return "the application's database";
+            }
+        };
+    }
+}

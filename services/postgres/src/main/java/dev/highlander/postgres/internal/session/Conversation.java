@@ -1,0 +1,351 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.protocol.Intervals;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.Message;
+import dev.highlander.postgres.internal.protocol.Notice;
+import dev.highlander.postgres.internal.protocol.Phase;
+import dev.highlander.postgres.internal.protocol.PostgresProtocol;
+import dev.highlander.postgres.internal.protocol.Presence;
+import dev.highlander.postgres.internal.protocol.Presence.Standing;
+import dev.highlander.postgres.internal.protocol.Reply;
+import dev.highlander.postgres.internal.protocol.Request;
+import dev.highlander.spi.Sent;
+import dev.highlander.time.Time;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a session's protocol with claimants and holds, which the protocol knows by numbers. It never blocks. Only
+ * the session's thread uses it.
+ *
+ * <p>That thread asks {@link #next} for a request, executes it, and passes the reply to {@link #replied}. Without a
+ * request, it waits until {@link #wakeAt}, and passes notifications to {@link #heard}.
+ */
+public final class Conversation {
+    private final Lease lease;
+    private final Time time;
+    private final PostgresProtocol protocol;
+    private final PostgresHold.Releaser releaser;
+    private final Runnable confirmed;
+    private final Map<Long, Claimed> claims = new HashMap<>();
+    private final Map<Long, Granted> grantsByHold = new LinkedHashMap<>(); // the oldest grant first
+    private final Map<LockId, Key> keysByLock = new HashMap<>();
+    private final Map<LockId, String> endings = new HashMap<>();
+    private SessionTrust trust;
+    private OptionalLong question = OptionalLong.empty();
+    private Consumer<String> texts = text -> {};
+    private @Nullable Applications applications;
+    /** The claimed keys that have names; null after a change. Never changed, only replaced. */
+    private @Nullable Map<LockId, Key> namedKeys;
+
+    private record Claimed(Key key, LockId lock, Claimant claimant) {}
+
+    private record Granted(PostgresHold hold, LockId lock, Optional<Instant> since) {}
+
+    /**
+     * {@code releaser} is told, on any thread, of a hold that its claimant gives back, and calls {@link #release} on the
+     * session's; {@code confirmed} is run after each good check.
+     */
+    public Conversation(
+            Lease lease, Time time, PostgresProtocol protocol, PostgresHold.Releaser releaser, Runnable confirmed) {
+        this.lease = lease;
+        this.time = time;
+        this.protocol = protocol;
+        this.releaser = releaser;
+        this.confirmed = confirmed;
+        this.trust = new SessionTrust(time, lease.nanos());
+    }
+
+    /** Looks out for other applications that claim the same keys. */
+    void watchFor(Applications others) {
+        applications = others;
+    }
+
+    /** {@code listener} is told each text of {@link dev.highlander.lock.Messages} that arrives. */
+    void listenToTexts(Consumer<String> listener) {
+        texts = listener;
+    }
+
+    /** {@code dies} is whether the child certainly ends with the announced process. */
+    public void claim(long claim, Key key, LockId lock, Claimant claimant, boolean dies) {
+        claims.put(claim, new Claimed(key, lock, claimant));
+        namedKeys = null;
+        protocol.claim(claim, lock, dies);
+        if (applications != null) {
+            applications.keysChanged();
+        }
+    }
+
+    public void withdraw(long claim) {
+        claims.remove(claim);
+        namedKeys = null;
+        protocol.withdraw(claim);
+    }
+
+    /** {@code ending} says how the term ended, for the ledger. */
+    public void release(long hold, String ending) {
+        Granted about = grantsByHold.remove(hold);
+        if (about != null && keysByLock.containsKey(about.lock)) {
+            endings.put(about.lock, ending);
+        }
+        protocol.release(hold);
+    }
+
+    /** The key of a held lock. */
+    Key keyOf(LockId lock) {
+        return keysByLock.getOrDefault(lock, lock.asKey());
+    }
+
+    boolean runsKeys() {
+        return protocol.count(Phase.STARTABLE) > 0;
+    }
+
+    /** The number of granted locks whose terms have yet to start. */
+    int starting() {
+        return Stream.of(Phase.GRANTED, Phase.HEARD, Phase.SETTLING, Phase.BEGUN)
+                .mapToInt(protocol::count)
+                .sum();
+    }
+
+    /** Whether the request under way starts new terms. */
+    boolean isAnnouncing() {
+        return protocol.count(Phase.ANNOUNCING) > 0;
+    }
+
+    boolean settles(LockId lock) {
+        return protocol.phase(lock) == Phase.SETTLING;
+    }
+
+    /** The time in which every wanted key is certainly tried again. */
+    long round() {
+        return 2 * Intervals.poll(lease) * (1 + claims.size() / PostgresProtocol.BATCH);
+    }
+
+    /** For the ledger: how the term of a lock ended, in a few words. */
+    String endingOf(LockId lock) {
+        return endings.getOrDefault(lock, "stopped");
+    }
+
+    /** Withdraws every claim. */
+    public void close() {
+        protocol.close();
+    }
+
+    /** The keys of all holds that claimants have not given back yet. */
+    List<Key> unreleased() {
+        return grantsByHold.values().stream().map(granted -> granted.hold.key()).toList();
+    }
+
+    /** The token of the term in which that backend runs that lock's child, if this session has heard of it. */
+    OptionalLong tokenHeard(LockId lock, int holder) {
+        return protocol.tokenHeard(lock, holder);
+    }
+
+    /** The greatest token that others have announced for keys wanted here; empty if this node waits for no key. */
+    OptionalLong tokenToExceed() {
+        return protocol.tokenToExceed();
+    }
+
+    /** The earliest end of a lease. It belongs to the oldest grant. */
+    OptionalLong earliestDeadBy() {
+        return grantsByHold.values().stream()
+                .filter(granted -> protocol.standing(granted.lock) != Standing.WAITING)
+                .mapToLong(granted -> granted.hold.deadBy())
+                .findFirst();
+    }
+
+    /** The runs that last said they run a key that is wanted here, if they have changed since the last call. */
+    public Optional<Set<Announcement>> takeRunners() {
+        return protocol.takeRunners();
+    }
+
+    /** That run may be dead, and its keys free. */
+    public void hungUp(RunId run) {
+        protocol.hungUp(run, time.nanos());
+    }
+
+    /** That run is certainly dead. */
+    public void certified(RunId run) {
+        protocol.certified(run, time.nanos());
+    }
+
+    public boolean isFinished() {
+        return protocol.isFinished();
+    }
+
+    /** {@code ledger} is the one that the session keeps, or null. */
+    public void connected(int backend, @Nullable LedgerAccess ledger) {
+        trust = new SessionTrust(time, lease.nanos());
+        long now = time.nanos();
+        protocol.connected(backend, now);
+        if (applications != null && !claims.isEmpty()) {
+            applications.keysChanged();
+        }
+        if (ledger != null) {
+            protocol.keepsLedger(ledger.ceiling(), now);
+        }
+    }
+
+    /** The socket is closed. All claimants are told that do not know it yet. */
+    public void disconnected(Loss why) {
+        protocol.disconnected(why);
+        try {
+            tell();
+        } catch (RefusedException e) {
+            // It only asks to close the socket.
+        }
+        keysByLock.clear();
+        endings.clear();
+    }
+
+    /**
+     * The request to execute now, or null.
+     *
+     * @throws RefusedException if the session can't be relied on any more: its socket is to be closed
+     */
+    public @Nullable Request next() throws RefusedException {
+        tell();
+        Request request = protocol.next(time.nanos());
+        tell();
+        return request;
+    }
+
+    /** The time of the next request if nothing happens before. */
+    public long wakeAt() {
+        return protocol.wakeAt();
+    }
+
+    public void heard(List<SessionConnection.Notification> notifications) {
+        long now = time.nanos();
+        for (SessionConnection.Notification one : notifications) {
+            protocol.heard(one.sender(), one.payload(), now);
+            if (one.payload().startsWith("who") && Message.parse(one.payload()) instanceof Message.Who who) {
+                question = OptionalLong.of(who.nonce());
+            } else if (one.payload().startsWith("say") && Message.parse(one.payload()) instanceof Message.Say say) {
+                texts.accept(say.text());
+            }
+            if (applications != null
+                    && (one.payload().startsWith("app ") || one.payload().startsWith("keys "))) {
+                applications.heard(one.payload(), namedKeys(), now);
+            }
+        }
+    }
+
+    /** Remembers the result, because many nodes may ask at once, and there may be thousands of keys. */
+    private Map<LockId, Key> namedKeys() {
+        if (namedKeys != null) {
+            return namedKeys;
+        }
+        Map<LockId, Key> named = new HashMap<>();
+        for (Claimed claimed : claims.values()) {
+            if (claimed.key instanceof Key.Named) {
+                named.put(claimed.lock, claimed.key);
+            }
+        }
+        namedKeys = named;
+        return named;
+    }
+
+    /** The question about holders and waiting nodes, if it came since the last call. */
+    OptionalLong takeQuestion() {
+        OptionalLong taken = question;
+        question = OptionalLong.empty();
+        return taken;
+    }
+
+    /** The answer, for at most {@link PostgresProtocol#BATCH} keys. */
+    List<Presence> presences() {
+        Map<LockId, Presence> all = new LinkedHashMap<>();
+        for (Granted granted : grantsByHold.values()) {
+            Standing standing = protocol.standing(granted.lock);
+            if (standing != Standing.WAITING) {
+                boolean running = standing == Standing.RUNNING;
+                all.put(
+                        granted.lock,
+                        new Presence(
+                                granted.lock,
+                                granted.hold.key(),
+                                standing,
+                                running ? OptionalLong.of(granted.hold.token()) : OptionalLong.empty(),
+                                granted.since));
+            }
+        }
+        for (Claimed claimed : claims.values()) {
+            all.putIfAbsent(
+                    claimed.lock,
+                    new Presence(claimed.lock, claimed.key, Standing.WAITING, OptionalLong.empty(), Optional.empty()));
+        }
+        return all.values().stream().limit(PostgresProtocol.BATCH).toList();
+    }
+
+    /**
+     * A request was answered.
+     *
+     * @param sent read before anything of it was sent, since trust counts from there
+     * @param came the notifications that had come by the time of the reply
+     */
+    public void replied(Request request, Reply reply, Sent sent, List<SessionConnection.Notification> came) {
+        protocol.reply(request, reply, sent, time.nanos());
+        heard(came);
+        if (request instanceof Request.Clean || request instanceof Request.Unlock) {
+            for (LockId lock : request.locks()) {
+                keysByLock.remove(lock);
+                endings.remove(lock);
+            }
+        }
+    }
+
+    private void tell() throws RefusedException {
+        for (Notice notice : protocol.takeNotices()) {
+            if (notice instanceof Notice.Granted granted) {
+                granted(granted);
+            } else if (notice instanceof Notice.Startable startable) {
+                Granted about = grantsByHold.get(startable.hold());
+                if (about != null) {
+                    grantsByHold.put(
+                            startable.hold(), new Granted(about.hold, about.lock, Optional.of(time.instant())));
+                    about.hold.tellStartable(startable.token());
+                }
+            } else if (notice instanceof Notice.Lost lost) {
+                Granted about = grantsByHold.get(lost.hold());
+                if (about != null) {
+                    about.hold.tellLost(lost.why());
+                }
+            } else if (notice instanceof Notice.Confirmed check) {
+                trust.raise(check.sent());
+                confirmed.run();
+            } else if (notice instanceof Notice.Distrusted distrusted) {
+                throw new RefusedException(distrusted.why());
+            }
+        }
+    }
+
+    private void granted(Notice.Granted grant) {
+        Claimed claimed = claims.get(grant.claim());
+        if (claimed == null) {
+            protocol.release(grant.hold());
+            return;
+        }
+        PostgresHold hold = new PostgresHold(
+                grant.hold(), claimed.key, claimed.claimant, grant.startNotBefore(), grant.sent(), trust, releaser);
+        grantsByHold.put(grant.hold(), new Granted(hold, grant.lock(), Optional.empty()));
+        keysByLock.put(grant.lock(), claimed.key);
+        hold.tellGranted();
+    }
+}

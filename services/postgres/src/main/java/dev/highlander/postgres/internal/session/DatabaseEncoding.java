@@ -1,0 +1,90 @@
+package dev.highlander.postgres.internal.session;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.postgresql.PGConnection;
+
+/**
+ * Writes texts of users, such as keys and names of nodes, in a form that any database accepts. A database that is not
+ * in UTF-8 refuses a statement with a character that it lacks, and that would end the session. There, characters beyond
+ * ASCII are written like <code>&#92;u0142</code>.
+ *
+ * @param plain whether the database takes any text as it is
+ */
+public record DatabaseEncoding(boolean plain) {
+    /** For the names of sessions. The server keeps them in ASCII, whatever the encoding of the database. */
+    private static final DatabaseEncoding ASCII = new DatabaseEncoding(false);
+
+    /** The server cuts off what is longer. */
+    private static final int LONGEST_SESSION = 63;
+
+    private static final String GAP = "..";
+
+    private static final Pattern ESCAPED = Pattern.compile("\\\\u([0-9a-f]{4})");
+
+    public static DatabaseEncoding of(Connection connection) throws SQLException {
+        String encoding = connection.unwrap(PGConnection.class).getParameterStatus("server_encoding");
+        return new DatabaseEncoding("UTF8".equals(encoding));
+    }
+
+    /**
+     * Writes a node's name as the name of its session. A long one loses its middle, because the names of similar nodes often
+     * differ at the end.
+     */
+    public static String ofSession(String node) {
+        String whole = ASCII.write(node);
+        if (whole.length() <= LONGEST_SESSION) {
+            return whole;
+        }
+        int half = (LONGEST_SESSION - GAP.length()) / 2;
+        int[] characters = node.codePoints().toArray();
+        String begin = "";
+        String end = "";
+        for (int i = 0; begin.length() + written(characters[i]).length() <= half; i++) {
+            begin += written(characters[i]);
+        }
+        for (int i = characters.length - 1;
+                end.length() + written(characters[i]).length() <= half;
+                i--) {
+            end = written(characters[i]) + end;
+        }
+        return begin + GAP + end;
+    }
+
+    private static String written(int character) {
+        return ASCII.write(Character.toString(character));
+    }
+
+    /** Reads the name of a session as that of a node. */
+    public static String nodeOf(String session) {
+        return ASCII.read(session);
+    }
+
+    public String write(String text) {
+        if (plain) {
+            return text;
+        }
+        StringBuilder written = new StringBuilder();
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            if (each == '\\' || each > '~') {
+                written.append(String.format("\\u%04x", (int) each));
+            } else {
+                written.append(each);
+            }
+        }
+        return written.toString();
+    }
+
+    /** Reads what {@link #write} writes. */
+    public String read(String written) {
+        if (plain) {
+            return written;
+        }
+        return ESCAPED.matcher(written)
+                .replaceAll(found ->
+                        Matcher.quoteReplacement(Character.toString((char) Integer.parseInt(found.group(1), 16))));
+    }
+}

@@ -1,0 +1,154 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Lease;
+import dev.highlander.postgres.internal.protocol.Intervals;
+import java.time.Duration;
+import java.util.List;
+
+/** The problems of sessions with a ledger, each with its remedy. */
+public final class LedgerProblems {
+    private LedgerProblems() {}
+
+    /** To a node without it. */
+    static Problem keptByOthers(String where) {
+        return new Problem(
+                "LEDGER_KEPT",
+                "The nodes of this namespace keep a ledger in the table " + where
+                        + ", and this node would not record its terms there.",
+                "Give this node the ledger as well: ledger() in the library, --ledger on the command line. To give the"
+                        + " ledger up, stop all nodes of the namespace and drop the table.");
+    }
+
+    /** To a node without it, which has seen one that keeps it. */
+    static Problem othersKeepOne(long theirsMillis) {
+        return new Problem(
+                "LEDGER_KEPT",
+                "Another node in this namespace, with a lease of "
+                        + Intervals.words(Duration.ofMillis(theirsMillis))
+                        + ", keeps a ledger, and this node would not record its terms there.",
+                "Give this node the ledger as well: ledger() in the library, --ledger on the command line.");
+    }
+
+    /** To a node that keeps it. */
+    static Problem othersKeepNone(long theirsMillis) {
+        return new Problem(
+                "LEDGER_NOT_KEPT",
+                "Another node in this namespace, with a lease of "
+                        + Intervals.words(Duration.ofMillis(theirsMillis))
+                        + ", keeps no ledger, so its terms would be missing from the ledger.",
+                "Restart that node with the ledger; this one waits until the last node without it is gone.");
+    }
+
+    static Problem missing(LedgerTable wanted, boolean schemaIsThere, String role) {
+        return new Problem(
+                "LEDGER_MISSING",
+                schemaIsThere
+                        ? "There is no ledger " + wanted + ", and the role " + role
+                                + " may not create one in that schema."
+                        : "There is no schema " + wanted.schema() + " for the ledger " + wanted + ".",
+                "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and schema and with"
+                        + " --grant-to " + role + ".");
+    }
+
+    static Problem nowhere(String name, String role) {
+        return new Problem(
+                "LEDGER_MISSING",
+                "There is no ledger " + name + ", and the role " + role
+                        + " may not create one in any schema of its search path.",
+                "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and with --grant-to "
+                        + role + ".");
+    }
+
+    static Problem twice(String name, List<String> schemas) {
+        return new Problem(
+                "LEDGER_TWICE",
+                "The table " + name + " is in several schemas, " + String.join(" and ", schemas)
+                        + ", so nodes might keep different ledgers.",
+                "Stop all nodes of the namespace, and drop all of these tables but one.");
+    }
+
+    static Problem elsewhere(LedgerTable wanted, String schema) {
+        return new Problem(
+                "LEDGER_ELSEWHERE",
+                "The ledger of this namespace is in the schema " + schema + ", not in " + wanted.schema() + ".",
+                "Name the schema " + schema + ", or none. To move it, stop all nodes of the namespace first.");
+    }
+
+    static Problem noTable(LedgerTable table) {
+        return new Problem(
+                "LEDGER_UNFIT",
+                "The ledger " + table + " is not an ordinary logged table, so its rows can't be relied on.",
+                "Stop all nodes of the namespace, drop it, and make it as \"highlander schema\" says.");
+    }
+
+    static Problem otherColumns(LedgerTable table, List<String> differences) {
+        return new Problem(
+                "LEDGER_UNFIT",
+                "The ledger " + table + " was made for another version: " + String.join(", ", differences) + ".",
+                "Use the same version on all nodes; or stop all of them, drop the table, and make it as"
+                        + " \"highlander schema\" of this version says.");
+    }
+
+    static Problem mayNot(LedgerTable table, List<String> privileges, String role) {
+        return new Problem(
+                "LEDGER_PRIVILEGE",
+                "The role " + role + " lacks " + String.join(", ", privileges) + " for the ledger " + table + ".",
+                "Let its owner execute: " + String.join("; ", LedgerSchema.grants(table, role)) + ".");
+    }
+
+    static Problem revoked(LedgerTable table) {
+        return new Problem(
+                "LEDGER_PRIVILEGE",
+                "This node's role has lost a privilege for the ledger " + table
+                        + ", so it can't take or give back a key.",
+                "Grant it USAGE on the schema, and " + String.join(", ", LedgerSchema.PRIVILEGES) + " on the table.");
+    }
+
+    static Problem locked(String detail) {
+        return new Problem(
+                "LEDGER_LOCKED",
+                "Somebody has locked the ledger, so no key can be taken or given back: " + detail,
+                "End what has locked it, such as VACUUM FULL or ALTER TABLE, or what that itself waits for.");
+    }
+
+    static Problem replaced(LedgerTable table) {
+        return new Problem(
+                "LEDGER_REPLACED",
+                "The ledger " + table + " was dropped or restored from a dump, so it lacks the latest terms.",
+                "Nothing to do after a restore: this node connects again, and each key waits for a settle.");
+    }
+
+    public static Problem noHistory(String name) {
+        return new Problem(
+                "NO_LEDGER",
+                "There is no table " + name + " in this database, so no history of this namespace is kept.",
+                "Give all nodes of the namespace the ledger: ledger() in the library, --ledger on the command line.");
+    }
+
+    static Problem noTimeline() {
+        return new Problem(
+                "NO_TIMELINE",
+                "The server does not reveal its timeline, so the ledger can't show whether a promotion lost its "
+                        + "latest rows.",
+                "On Aurora, set rds.logical_replication=1 in the cluster's parameter group and restart it. Or leave the"
+                        + " ledger out on all nodes.");
+    }
+
+    static Problem emptied(LedgerTable table) {
+        return new Problem(
+                "LEDGER_EMPTIED",
+                "The ledger " + table + " has no row for its namespace, because somebody emptied it.",
+                "Stop all nodes of the namespace, and execute what \"highlander schema\" prints.");
+    }
+
+    static Problem aboveCeiling(LedgerTable table, Lease ours, Lease ceiling) {
+        return new Problem(
+                "LEASE_ABOVE_CEILING",
+                "This node has a lease of " + Intervals.words(ours.length()) + "; the ledger " + table
+                        + " is for leases of at most " + Intervals.words(ceiling.length())
+                        + ".",
+                "Give this node a lease of at most that; or raise it first, with what \"highlander schema --lease "
+                        + ours.length().toMillis() + "ms\" prints.");
+    }
+}

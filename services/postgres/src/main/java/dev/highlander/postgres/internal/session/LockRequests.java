@@ -1,0 +1,348 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.postgres.internal.protocol.AnnouncementFormat;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.PostgresProtocol;
+import dev.highlander.postgres.internal.protocol.Reply;
+import dev.highlander.postgres.internal.protocol.Request;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Executes the protocol's requests. With a ledger, {@link LedgerRequests} executes some of them. Used by one thread. */
+final class LockRequests {
+    /** More rounds would cost a new node more than they save in a takeover. */
+    private static final int WARM_UPS = 10;
+
+    private final SessionConnection connection;
+    private final SessionSettings settings;
+    private final String channel;
+    private final String begin;
+    private final String token;
+    private final String check;
+    private final @Nullable LedgerRequests ledger;
+    private final Set<LockId> held = new HashSet<>();
+    /** The places in the server's table of locks that this session may fill without asking what is left for others. */
+    private long share;
+
+    private long places;
+    /** How many more locks this session may take beyond its share, as of the last look at the table. */
+    private long room;
+
+    /** The number of the last {@code mark} that this session has said. */
+    private long marks;
+    /** A token that was made in advance, for a later term. */
+    private long spareToken;
+    /**
+     * The token that the spare one was to exceed. There is one attempt for each, because a wrong message may name a token
+     * that no other can exceed.
+     */
+    private long madeAfter = -1;
+    /** Whether commits waited for no standby at the last try. Each check resets it, because that may change. */
+    private boolean alone;
+
+    /** Whether a try has found the server in recovery, which ends the session. */
+    private boolean inRecovery;
+
+    private int warmUps;
+    private Optional<Problem> obstacle = Optional.empty();
+
+    LockRequests(
+            SessionConnection connection,
+            SessionSettings settings,
+            Timeline timeline,
+            @Nullable LedgerRequests ledger) {
+        this.connection = connection;
+        this.settings = settings;
+        this.channel = settings.channel();
+        this.begin = Sql.begin(timeline);
+        this.token = Sql.token(timeline);
+        this.check = settings.synchronous() ? Sql.beat(true, "") : Sql.BEAT;
+        this.ledger = ledger;
+    }
+
+    /**
+     * Executes the statements of a takeover once, without locks, so that the takeover need not prepare them. The session
+     * holds nothing yet, so a server that is too slow costs no key.
+     */
+    void warmUp() throws SQLException, RefusedException {
+        connection.tell(List.of("mark 0")); // no session waits for it, because marks count from 1
+        if (ledger != null) {
+            executeAll(new Request.Read(List.of()));
+        }
+        executeAll(new Request.Begin(List.of(), Long.MAX_VALUE), new Request.Unlock(List.of()));
+        handOverNothing();
+        look();
+    }
+
+    /**
+     * Executes the statements of most handovers once more, for a session that has nothing else to do. The first takeover is
+     * faster if the JVM has compiled them and the server keeps their plans. Returns false if it was done often enough before.
+     */
+    boolean warmUpFurther() throws SQLException, RefusedException {
+        if (warmUps == WARM_UPS) {
+            return false;
+        }
+        warmUps++;
+        handOverNothing();
+        return true;
+    }
+
+    private void handOverNothing() throws SQLException, RefusedException {
+        executeAll(new Request.Try(List.of()), new Request.Run(List.of(), null), new Request.Clean(List.of()));
+    }
+
+    /** Without a lock, none of these requests sends a notification. */
+    private void executeAll(Request... withoutLocks) throws SQLException, RefusedException {
+        for (Request each : withoutLocks) {
+            var unused = execute(each);
+        }
+    }
+
+    /**
+     * If the server can't carry out a request now, the session continues, because its end would lose its other keys. If it
+     * has no others, it ends, so that people see the problem.
+     */
+    Reply execute(Request request) throws SQLException, RefusedException {
+        boolean tries = request instanceof Request.Try;
+        List<LockId> locks = request.locks();
+        try {
+            return tries ? attempt(locks) : say(request);
+        } catch (SQLException e) {
+            if ("54000".equals(e.getSQLState())) {
+                tidyQueue();
+            }
+            int own = tries ? 0 : locks.size();
+            if (request instanceof Request.Beat || !Problems.isLeftUndone(e) || held.size() <= own) {
+                throw e;
+            }
+            if (tries) {
+                undo(locks, e);
+                return new Reply.Got(Set.of(), true, marks); // they count as held by somebody else
+            }
+            if (request instanceof Request.Clean || request instanceof Request.Unlock) {
+                undo(locks, e); // the failed statement may have given some of them back
+                connection.say(locks.stream().map(lock -> "free " + lock.wire()).toList());
+                return givenBack(Set.copyOf(locks));
+            }
+            hinder(Problems.of(e, "this server"));
+            return new Reply.NotNow();
+        }
+    }
+
+    private void hinder(Problem problem) {
+        obstacle = Optional.of(problem);
+        connection.warn(problem);
+    }
+
+    /** The reason why no key could be taken, if one has shown since the last call. */
+    Optional<Problem> takeObstacle() {
+        Optional<Problem> taken = obstacle;
+        obstacle = Optional.empty();
+        return taken;
+    }
+
+    /** A full queue of notifications stays full, even if everybody has read it, until somebody asks how full it is. */
+    private void tidyQueue() throws SQLException {
+        connection
+                .prepare("select pg_notification_queue_usage()")
+                .executeQuery()
+                .close();
+    }
+
+    private Reply say(Request request) throws SQLException, RefusedException {
+        List<LockId> locks = request.locks();
+        if (ledger != null) {
+            if (request instanceof Request.Read) {
+                return ledger.read(locks);
+            }
+            if (request instanceof Request.Begin) {
+                return ledger.begin(locks);
+            }
+            if (request instanceof Request.Clean clean) {
+                return givenBack(ledger.clean(clean));
+            }
+            if (request instanceof Request.Open) {
+                return ledger.open();
+            }
+        }
+        if (request instanceof Request.Begin first) {
+            return alone && spareToken > first.after()
+                    ? spareTokens(locks)
+                    : connection.tokens(connection.prepare(begin, locks), locks);
+        }
+        if (request instanceof Request.Ask) {
+            return check(connection.prepare(Sql.ASK, channel));
+        }
+        if (request instanceof Request.Run run) {
+            String lease = Long.toString(settings.lease().length().toMillis());
+            String rest = run.by() == null ? lease : lease + " " + AnnouncementFormat.wire(run.by());
+            String tokens = Query.array(run.terms(), Request.Term::token);
+            return new Reply.Did(connection.places(connection.prepare(Sql.RUN, channel, rest, locks, tokens), locks));
+        }
+        if (request instanceof Request.Beat beat) {
+            return beat(ledger == null ? connection.prepare(check, beat.digest()) : ledger.beat(beat.digest()));
+        }
+        if (request instanceof Request.Clean clean) {
+            String tokens = Query.array(clean.terms(), Request.Term::token);
+            return givenBack(connection.places(connection.prepare(Sql.CLEAN, channel, channel, locks, tokens), locks));
+        }
+        return givenBack(connection.places(connection.prepare(Sql.UNLOCK, channel, locks), locks));
+    }
+
+    /**
+     * Makes a token for the next term, unless there is one above {@code last}. So a takeover does not wait for the server's
+     * disk. A session that holds a key makes none, because a slow disk could end the session. Returns false if there was
+     * nothing to do.
+     */
+    boolean makeToken(long last) throws SQLException, RefusedException {
+        if (ledger != null || !alone || !held.isEmpty() || spareToken > last || madeAfter == last) {
+            return false;
+        }
+        madeAfter = last;
+        PreparedStatement statement = connection.prepare(token);
+        try (ResultSet row = statement.executeQuery()) {
+            row.next();
+            spareToken = row.getLong(1);
+        }
+        connection.refuseWarnings(statement);
+        return true;
+    }
+
+    private Reply spareTokens(List<LockId> locks) {
+        Map<LockId, Long> tokens = new HashMap<>();
+        for (LockId lock : locks) {
+            tokens.put(lock, spareToken);
+        }
+        return new Reply.Began(tokens);
+    }
+
+    private Reply givenBack(Set<LockId> locks) {
+        held.removeAll(locks);
+        return new Reply.Did(locks);
+    }
+
+    /** Reads how many locks the server has room for. */
+    void readPlaces() throws SQLException {
+        try (ResultSet row = connection.prepare(Sql.PLACES).executeQuery()) {
+            row.next();
+            share = row.getLong(1);
+            places = row.getLong(2);
+            room = 0;
+        }
+    }
+
+    private void look() throws SQLException {
+        try (ResultSet row = connection.prepare(Sql.TAKEN).executeQuery()) {
+            row.next();
+            seeTaken(row.getLong(1));
+        }
+    }
+
+    /** Leaves a quarter of the table to others, and most of the rest, because other nodes may do the same at this moment. */
+    private void seeTaken(long taken) {
+        long free = places * 3 / 4 - taken;
+        room = Math.max(Math.min(free / 4, PostgresProtocol.BATCH), free / 8);
+    }
+
+    /** How many more locks this session may take, after it has got those. */
+    private long allowance(Set<LockId> got) {
+        return Math.max(0, Math.max(share - held.size() - got.size(), room));
+    }
+
+    /** Locks for which the server has no room count as held by somebody else. */
+    private Reply attempt(List<LockId> locks) throws SQLException, RefusedException {
+        Set<LockId> got = new LinkedHashSet<>();
+        long most = allowance(got);
+        // Usually others hold all of them. So the table is looked at only when one has proved free.
+        List<LockId> left = attempt(locks, locks.size() <= most ? most : Math.min(1, most), got);
+        while (!left.isEmpty()) {
+            look(); // takes longer with each lock on the server; the next check looks, too
+            most = allowance(got);
+            if (most == 0) {
+                hinder(Problems.lockTableShare(held.size() + got.size()));
+                break;
+            }
+            left = attempt(left, most, got);
+            if (most < PostgresProtocol.BATCH) {
+                break; // many small statements would delay the next check, so a later poll takes the rest
+            }
+        }
+        held.addAll(got);
+        return new Reply.Got(got, !inRecovery, marks);
+    }
+
+    /** Takes up to {@code most} of the locks and adds them to {@code got}. Returns the locks that it has not tried. */
+    private List<LockId> attempt(List<LockId> locks, long most, Set<LockId> got) throws SQLException, RefusedException {
+        PreparedStatement statement = connection.prepare(Sql.TRY, locks, channel, Long.toString(marks + 1), most);
+        int taken = 0;
+        int last = 0;
+        try (ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                if (rows.getBoolean(2)) {
+                    int place = rows.getInt(1);
+                    got.add(locks.get(place - 1));
+                    last = Math.max(last, place);
+                    taken++;
+                }
+                inRecovery |= rows.getBoolean(3);
+                alone = rows.getBoolean(4);
+            }
+        }
+        room -= taken;
+        marks += taken > 0 ? 1 : 0;
+        connection.refuseWarnings(statement);
+        return taken < most ? List.of() : locks.subList(last, locks.size());
+    }
+
+    /**
+     * Gives back all of these locks after a failed statement, because the session may hold some of them. If that fails,
+     * the session ends.
+     */
+    private void undo(List<LockId> locks, SQLException e) throws SQLException, RefusedException {
+        PreparedStatement statement = connection.prepare(Sql.UNDO, locks);
+        var unused = connection.places(statement, locks);
+        if (!connection.places(statement, locks).isEmpty()) { // one was still held
+            throw e;
+        }
+        hinder(Problems.of(e, "this server"));
+    }
+
+    /** Refuses a read-only server, because it is often about to be replaced. */
+    private Reply beat(PreparedStatement statement) throws SQLException, RefusedException {
+        alone = false;
+        boolean good;
+        boolean readOnly;
+        try (ResultSet row = statement.executeQuery()) {
+            good = row.next() && row.getBoolean(1);
+            readOnly = row.getBoolean(2);
+            seeTaken(row.getLong(3));
+            if (ledger != null) {
+                ledger.obstacle(row).ifPresent(this::hinder);
+            }
+        }
+        connection.refuseWarnings(statement);
+        if (readOnly) {
+            throw new RefusedException(Problems.readOnly());
+        }
+        return new Reply.Checked(good);
+    }
+
+    private Reply check(PreparedStatement statement) throws SQLException, RefusedException {
+        boolean good;
+        try (ResultSet row = statement.executeQuery()) {
+            good = row.next() && row.getBoolean(1);
+        }
+        connection.refuseWarnings(statement);
+        return new Reply.Checked(good);
+    }
+}

@@ -1,0 +1,584 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Check;
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Listeners;
+import dev.highlander.lock.Loss;
+import dev.highlander.lock.Node;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.certificate.LifelineCaller;
+import dev.highlander.postgres.internal.protocol.Intervals;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.PostgresProtocol;
+import dev.highlander.postgres.internal.protocol.Reply;
+import dev.highlander.postgres.internal.protocol.Request;
+import dev.highlander.spi.Conditions;
+import dev.highlander.spi.MessageBoard;
+import dev.highlander.spi.NoteBoard;
+import dev.highlander.spi.Sent;
+import dev.highlander.time.DurationText;
+import dev.highlander.time.Time;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The thread of a session. It connects, executes the requests of the protocol, and passes the replies to the {@link
+ * Conversation}.
+ *
+ * <p>It may be stuck in a network call for any time. Safety does not depend on it, because other threads watch the
+ * deadlines.
+ */
+public final class PostgresSession implements Runnable {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+    /** How many texts one statement takes with it, so that it does not hold up the next check. */
+    private static final int MOST_TEXTS = 100;
+
+    private final Connector connector;
+    private final SessionSettings settings;
+    private final Lease lease;
+    private final Node node;
+    private final Time time;
+    public final Conditions conditions = new Conditions(Condition.connecting());
+    public final Listeners<Check> checks = new Listeners<>();
+    public final MessageBoard messages = new MessageBoard(this::send);
+    public final NoteBoard notes = new NoteBoard(this::keep, this::recall);
+    private final Conversation conversation;
+    private final @Nullable LifelineCaller lifelineCaller;
+    private final @Nullable Applications applications;
+    private final JdbcNeighbours neighbours;
+    private final LogInLimit logInLimit;
+    private final Obstacle obstacle = new Obstacle();
+    private final Thread thread;
+    private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Question<?>> questions = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<String> texts = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    private volatile @Nullable SessionConnection connection;
+    private volatile boolean closing;
+    private long retry = Intervals.FIRST_RETRY_NANOS;
+    private long connectedAt;
+    /** The longest lease of all nodes, as far as it is known. */
+    private volatile Lease longestLease;
+
+    private @Nullable Problem lastProblem;
+    private Optional<Problem> lastShared = Optional.empty();
+    private @Nullable String lastLogged;
+    private boolean hasConnected;
+    /** Whether anybody here wants to hear the notes, and whether they are still to be read in this session. */
+    private boolean recalls;
+
+    private boolean unread;
+    /** When the connection was lost, until the next one has proved itself. */
+    private OptionalLong outageSince = OptionalLong.empty();
+
+    /** Something that no lock depends on. */
+    private interface Errand<T> {
+        T run(SessionConnection present) throws SQLException;
+    }
+
+    private record Question<T>(Errand<T> errand, CompletableFuture<T> answer) {
+        void ask(SessionConnection present) throws SQLException {
+            try {
+                T found = errand.run(present);
+                tell(asker -> asker.complete(found));
+            } catch (Throwable t) {
+                tell(asker -> asker.completeExceptionally(t));
+                if (!(t instanceof SQLException e) || Problems.isOfConnection(e)) {
+                    throw t;
+                }
+            }
+        }
+
+        /** On another thread: what the asker does with the answer may take long, or wait for this one. */
+        void tell(Consumer<CompletableFuture<T>> how) {
+            answer.defaultExecutor().execute(() -> how.accept(answer));
+        }
+    }
+
+    public PostgresSession(
+            Connector connector,
+            SessionSettings settings,
+            Time time,
+            @Nullable Supplier<@Nullable Announcement> announcement,
+            @Nullable String application) {
+        this.connector = connector;
+        this.settings = settings;
+        this.lease = settings.lease();
+        this.longestLease = lease;
+        this.node = settings.node();
+        this.time = time;
+        this.logInLimit = new LogInLimit(lease);
+        PostgresProtocol protocol = new PostgresProtocol(
+                lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
+        if (announcement != null) {
+            protocol.announcing(announcement);
+        }
+        this.lifelineCaller = announcement == null
+                ? null
+                : new LifelineCaller(node.name(), lease, time, run -> ended(run, false), run -> ended(run, true));
+        this.conversation = new Conversation(lease, time, protocol, this::release, this::confirmed);
+        this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
+        conversation.listenToTexts(messages::arrived);
+        this.applications = application == null ? null : new Applications(application, settings.namespace());
+        if (applications != null) {
+            conversation.watchFor(applications);
+        }
+        // A platform thread: interrupting a virtual one inside a driver's call closes the connection.
+        // The driver finds WakeableSocketFactory there, and this thread keeps no class loader of an application alive.
+        this.thread =
+                Daemons.thread("highlander-postgres " + node.name(), PostgresSession.class.getClassLoader(), this);
+    }
+
+    /** The longest lease that a node of the namespace may have: this node's own until a ledger says more. */
+    public Lease longestLease() {
+        return longestLease;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /** {@code dies} is whether what runs under it is gone for certain when the process is that is announced. */
+    public void claim(long claim, Key key, LockId lock, Claimant claimant, boolean dies) {
+        post(() -> conversation.claim(claim, key, lock, claimant, dies));
+    }
+
+    public void withdraw(long claim) {
+        post(() -> conversation.withdraw(claim));
+    }
+
+    private void ended(RunId run, boolean certainly) {
+        post(() -> {
+            if (certainly) {
+                conversation.certified(run);
+            } else {
+                conversation.hungUp(run);
+            }
+        });
+    }
+
+    private void release(long hold, String ending) {
+        post(() -> conversation.release(hold, ending));
+    }
+
+    public CompletableFuture<Optional<Holder>> holder(LockId lock) {
+        return ask(present -> present.holder(lock, backend -> conversation.tokenHeard(lock, backend)));
+    }
+
+    /** Returns false without a ledger, or if this role may not keep notes beside it. */
+    private CompletableFuture<Boolean> keep(String id, String text) {
+        return ask(present -> {
+            LedgerNotes kept = present.notes();
+            return kept != null && kept.keep(id, text);
+        });
+    }
+
+    /** Reads the notes now and in each session, before any lock is taken that is claimed after this call. */
+    private void recall() {
+        post(() -> {
+            recalls = true;
+            unread = true;
+        });
+    }
+
+    private void readNotes(SessionConnection present) throws SQLException {
+        unread = false;
+        LedgerNotes kept = present.notes();
+        if (kept == null) {
+            return;
+        }
+        try {
+            notes.read(kept.read());
+        } catch (SQLException e) {
+            if (Problems.isOfConnection(e)) {
+                throw e;
+            }
+            // Somebody has locked or changed the table, and that must not cost any key.
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "node " + node.name()
+                            + ": can't read the table highlander_notes, so it may start keys that are paused: "
+                            + e.getMessage());
+        }
+    }
+
+    private <T> CompletableFuture<T> ask(Errand<T> errand) {
+        Question<T> question = new Question<>(errand, new CompletableFuture<>());
+        questions.add(question);
+        wake();
+        if (finished.isDone()) {
+            refuseQuestions("These locks are closed."); // nobody else does any more
+        }
+        return question.answer;
+    }
+
+    /** Sends a text to all nodes of the namespace, unless there is no connection. */
+    private void send(String text) {
+        if (connection != null) {
+            texts.add(text);
+            wake();
+        }
+    }
+
+    private boolean sendTexts(SessionConnection present) throws SQLException {
+        boolean any = say(present);
+        if (any) {
+            conversation.heard(present.notifications());
+        }
+        return any;
+    }
+
+    private boolean say(SessionConnection present) throws SQLException {
+        List<String> messages = new ArrayList<>();
+        for (String next = texts.poll(); next != null; next = messages.size() < MOST_TEXTS ? texts.poll() : null) {
+            messages.add("say " + next);
+        }
+        if (messages.isEmpty()) {
+            return false;
+        }
+        present.say(messages);
+        return true;
+    }
+
+    /** Answers one question at a time, and only while no key needs anything, so that many questions delay no check. */
+    private boolean answerOne(SessionConnection present) throws SQLException {
+        Question<?> question = questions.poll();
+        if (question == null) {
+            return false;
+        }
+        question.ask(present);
+        conversation.heard(present.notifications());
+        return true;
+    }
+
+    /** Refuses the present questions only, because callers that ask again at once would keep this from ending. */
+    private void refuseQuestions(String why) {
+        for (int left = questions.size(); left > 0; left--) {
+            Question<?> one = questions.poll();
+            if (one != null) {
+                one.tell(answer -> answer.completeExceptionally(new SQLException(why)));
+            }
+        }
+    }
+
+    /**
+     * Withdraws every claim; the session ends when its last hold was given back. {@code unreleased} is told which keys
+     * nobody has given back yet.
+     */
+    public CompletableFuture<Void> close(Consumer<List<Key>> unreleased) {
+        post(() -> {
+            conversation.close();
+            // Posted again, so that releases which are in the inbox by now come first.
+            post(() -> unreleased.accept(conversation.unreleased()));
+        });
+        closing = true;
+        connector.cancel(); // without a connection there is nothing to give back
+        return finished;
+    }
+
+    public boolean isCurrent() {
+        return Thread.currentThread() == thread;
+    }
+
+    private void post(Runnable work) {
+        inbox.add(work);
+        wake();
+    }
+
+    private void wake() {
+        LockSupport.unpark(thread);
+        SessionConnection present = connection;
+        if (present != null) {
+            present.wake();
+        }
+    }
+
+    @Override
+    public void run() {
+        while (!conversation.isFinished()) {
+            try {
+                become(lastProblem == null ? Condition.connecting() : Condition.connecting(lastProblem));
+                converse(connect());
+            } catch (Throwable t) {
+                try {
+                    end(Problems.behind(t, connector.where()));
+                } catch (Throwable another) {
+                    // A log that fails, say. Without this thread nothing would be claimed again, nor released.
+                    LockSupport.parkNanos(this, Intervals.LONGEST_RETRY_NANOS);
+                }
+            }
+        }
+        try {
+            if (lifelineCaller != null) {
+                lifelineCaller.close();
+            }
+            become(Condition.closed());
+        } finally {
+            finished.complete(null);
+            refuseQuestions("These locks are closed.");
+        }
+    }
+
+    private Connector.Link logIn() throws Exception {
+        long began = time.nanos();
+        try {
+            Connector.Link link = connector.connect(logInLimit.millis());
+            logInLimit.succeededAfter((time.nanos() - began) / 1_000_000);
+            return link;
+        } catch (Exception e) {
+            logInLimit.failedAfter((time.nanos() - began) / 1_000_000);
+            throw e;
+        }
+    }
+
+    private SessionConnection connect() throws Exception {
+        long timeoutMillis = logInLimit.millis();
+        Connector.Link link = logIn();
+        try {
+            link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
+            PoolerCheck poolerCheck = new PoolerCheck(link.connection(), connector, timeoutMillis);
+            Admission.Admitted admitted = new Admission(link.connection(), settings, poolerCheck).admit();
+            SessionConnection made =
+                    new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
+            made.requests().warmUp();
+            made.requests().readPlaces();
+            neighbours.look(made.plain());
+            if (admitted.ledger() != null) {
+                longestLease = admitted.ledger().ceiling();
+            }
+            conversation.connected(admitted.backend(), admitted.ledger());
+            unread = recalls;
+            connection = made;
+            connectedAt = time.nanos();
+            lastProblem = null;
+            if (!hasConnected) {
+                hasConnected = true;
+                lastLogged = null;
+                outageSince = OptionalLong.empty();
+                LOG.log(System.Logger.Level.INFO, "node " + node.name() + ": connected to " + connector.where());
+            }
+            obstacle.connected(connectedAt);
+            showCondition();
+            rehearse();
+            return made;
+        } catch (Throwable t) {
+            link.abort();
+            throw t;
+        }
+    }
+
+    /** Changes nothing: the numbers of claims and holds begin with 1, and nobody has that run. */
+    private void rehearse() {
+        release(0, "");
+        withdraw(0);
+        if (lifelineCaller != null) {
+            ended(RunId.random(), false);
+        }
+        TakeoverRehearsal.once(time, lifelineCaller != null);
+    }
+
+    private void converse(SessionConnection present) throws SQLException, RefusedException {
+        while (true) {
+            doInbox();
+            if (unread) {
+                readNotes(present);
+            }
+            Request request = conversation.next();
+            if (request != null) {
+                if (request instanceof Request.Clean || request instanceof Request.Unlock) {
+                    say(present); // such as which node is to get the key
+                }
+                Sent sent = Sent.now(time); // before anything is sent: trust counts from here
+                Reply reply = execute(present, request);
+                conversation.replied(request, reply, sent, present.notifications());
+                if (request instanceof Request.Beat && reply instanceof Reply.Checked checked && checked.good()) {
+                    tellOf(sent);
+                    if (conversation.starting() <= neighbours.keepOnly(conversation::settles)) {
+                        obstacle.idle(time.nanos(), conversation.round());
+                    }
+                    showCondition();
+                }
+                continue;
+            }
+            watch(); // not between any two of the requests of a takeover
+            introduce(present);
+            if (neighbours.isLookDue() && !closing) {
+                neighbours.look(present.plain());
+                continue; // a check may be due
+            }
+            showCondition();
+            OptionalLong question = conversation.takeQuestion();
+            if (question.isPresent()) {
+                present.answer(question.getAsLong(), conversation.presences());
+            } else if (conversation.isFinished()) {
+                boolean unused = sendTexts(present); // such as that this node has nothing any more
+                connection = null;
+                present.close();
+                return;
+            } else if (!sendTexts(present) && !answerOne(present) && inbox.isEmpty() && !getReady(present)) {
+                conversation.heard(present.await(conversation.wakeAt() - time.nanos()));
+            }
+        }
+    }
+
+    private Reply execute(SessionConnection present, Request request) throws SQLException, RefusedException {
+        if (request instanceof Request.Begin) {
+            Set<LockId> elsewhere = neighbours.held(present.plain(), request.locks());
+            if (!elsewhere.isEmpty()) {
+                return new Reply.HeldElsewhere(elsewhere);
+            }
+        }
+        try {
+            Reply reply = present.requests().execute(request);
+            Optional<Problem> met = present.requests().takeObstacle();
+            if (met.isPresent()) {
+                obstacle.met(met.get(), time.nanos());
+            } else if (request instanceof Request.Run && conversation.isAnnouncing()) {
+                obstacle.overcome();
+                showCondition();
+            }
+            return reply;
+        } catch (SQLException e) {
+            if (!Problems.isOfConnection(e) && !request.locks().isEmpty()) {
+                obstacle.met(Problems.of(e, connector.where()), time.nanos());
+            }
+            throw e;
+        }
+    }
+
+    /** Takes one step that makes a later takeover faster. Returns false if there is nothing left to do. */
+    private boolean getReady(SessionConnection present) throws SQLException, RefusedException {
+        OptionalLong last = conversation.tokenToExceed();
+        return (last.isPresent() && present.requests().makeToken(last.getAsLong()))
+                || present.requests().warmUpFurther();
+    }
+
+    /** Tells and hears which applications claim which keys. */
+    private void introduce(SessionConnection present) throws SQLException {
+        if (applications == null || closing) {
+            return;
+        }
+        List<String> messages = applications.take(time.nanos());
+        if (!messages.isEmpty()) {
+            present.say(messages);
+        }
+        Optional<Problem> shared = applications.problem();
+        if (!shared.equals(lastShared)) {
+            lastShared = shared;
+            shared.ifPresent(problem -> LOG.log(System.Logger.Level.WARNING, "node " + node.name() + ": " + problem));
+        }
+    }
+
+    /** Shows the condition of a connected node. */
+    private void showCondition() {
+        become(obstacle.condition(conversation.runsKeys())
+                .orElse(new Condition(
+                        Condition.Phase.READY, neighbours.problem().or(() -> lastShared))));
+    }
+
+    private void become(Condition next) {
+        conditions.become(next, Runnable::run);
+    }
+
+    /** Comes before the check extends the holds, so it reports the rest of their earlier lease. */
+    private void tellOf(Sent check) {
+        long now = time.nanos();
+        OptionalLong deadBy = conversation.earliestDeadBy();
+        OptionalLong left = deadBy.isPresent() ? OptionalLong.of(deadBy.getAsLong() - now) : deadBy;
+        checks.tell(new Check(now - check.at(), left));
+    }
+
+    /** The number of processes that have answered lately. */
+    public int answering() {
+        return lifelineCaller == null ? 0 : lifelineCaller.answering();
+    }
+
+    /** Watches the processes that run keys wanted here. */
+    private void watch() {
+        if (lifelineCaller != null) {
+            conversation.takeRunners().ifPresent(lifelineCaller::watch);
+        }
+    }
+
+    private void doInbox() {
+        boolean unused = Thread.interrupted(); // an interrupted thread never waits, and the driver connects on none
+        for (Runnable work = inbox.poll(); work != null; work = inbox.poll()) {
+            work.run();
+        }
+    }
+
+    /** Comes after each good check. The first ones prove little, because each session may end soon after them. */
+    private void confirmed() {
+        if (time.nanos() - connectedAt >= lease.nanos()) {
+            if (outageSince.isPresent()) {
+                Duration outage = Duration.ofNanos(connectedAt - outageSince.getAsLong());
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "node " + node.name() + ": connected again to " + connector.where() + ", after an outage of "
+                                + DurationText.of(outage));
+                outageSince = OptionalLong.empty();
+            }
+            lastLogged = null; // once it has worked, the same trouble is news again
+            retry = Intervals.FIRST_RETRY_NANOS;
+        }
+    }
+
+    /** The session is over: first its socket is closed, so that the server lets go, then everyone is told. */
+    private void end(Problem problem) {
+        SessionConnection last = connection;
+        connection = null;
+        texts.clear();
+        if (last != null) {
+            last.abort();
+        }
+        lastProblem = problem;
+        outageSince = outageSince.isPresent() ? outageSince : OptionalLong.of(time.nanos());
+        conversation.disconnected(Loss.DISCONNECTED);
+        watch();
+        boolean refused = Problems.isRefusal(problem);
+        if (!closing && !problem.code().equals(lastLogged)) {
+            lastLogged = problem.code();
+            LOG.log(System.Logger.Level.WARNING, "node " + node.name() + ": " + problem);
+        }
+        become(Problems.conditionOf(problem));
+        pause(refused && !Problems.mayPass(problem) ? Intervals.REFUSED_RETRY_NANOS : retry);
+        retry = Math.min(Intervals.LONGEST_RETRY_NANOS, retry * 2);
+    }
+
+    /** Waits before the next attempt, doing what is posted meanwhile. */
+    private void pause(long nanos) {
+        long until = time.nanos()
+                + Intervals.jittered(nanos, ThreadLocalRandom.current().nextDouble());
+        while (!conversation.isFinished()) {
+            doInbox();
+            refuseQuestions("Not connected to " + connector.where() + ".");
+            long left = until - time.nanos();
+            if (left <= 0) {
+                return;
+            }
+            if (inbox.isEmpty()) {
+                LockSupport.parkNanos(this, left);
+            }
+        }
+    }
+}

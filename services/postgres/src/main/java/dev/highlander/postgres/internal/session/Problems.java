@@ -1,0 +1,446 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Key;
+import dev.highlander.postgres.internal.protocol.ProtocolProblems;
+import java.io.FileNotFoundException;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.TimeZone;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
+
+/** The problems of sessions, each with its remedy. No text contains a password. */
+public final class Problems {
+    /** Finds where a password may begin in foreign messages: at the user of a URL, in its query, or by name. */
+    private static final Pattern SECRET =
+            Pattern.compile("(?is)((?:://|jdbc:\\w+:)(?=.*@)|(?:://|jdbc:)[^?;]*[?;]|password=).*");
+
+    private Problems() {}
+
+    // Servers and sessions that can't be relied on.
+
+    static Problem pooler() {
+        return new Problem(
+                "POOLER",
+                "A connection pooler between this node and Postgres works in transaction or statement mode, so a "
+                        + "lock would not stay with its holder.",
+                "Connect to Postgres directly, or switch the pooler to session mode for this database (PgBouncer:"
+                        + " pool_mode=session in its line of [databases]).");
+    }
+
+    static Problem poolerKeepsLocks() {
+        return new Problem(
+                "POOLER_KEEPS_LOCKS",
+                "The connection pooler between this node and Postgres does not reset a session when its client leaves, so the"
+                        + " keys of a crashed node would stay locked.",
+                "Give the pooler a reset query (PgBouncer: server_reset_query = DISCARD ALL), or connect to Postgres"
+                        + " directly.");
+    }
+
+    static Problem poolerUnproven(SQLException e) {
+        return new Problem(
+                "POOLER_UNPROVEN",
+                "Highlander could not open the second connection that it needs to check how the pooler shares "
+                        + "sessions: " + message(e),
+                "Allow the pooler more sessions (PgBouncer: pool_size): one for each node, and one more while a "
+                        + "node connects. Or connect to Postgres directly.");
+    }
+
+    static Problem settingLost(String name, String wanted, @Nullable String got) {
+        return new Problem(
+                "SETTING_LOST",
+                "The server was told " + name + " = " + wanted + " but says " + (got == null ? "nothing" : got) + ".",
+                "Connect to Postgres directly: a pooler or proxy in between drops settings.");
+    }
+
+    static Problem notSynchronous() {
+        return new Problem(
+                "NOT_SYNCHRONOUS",
+                "Synchronous heartbeats need a standby to wait for, but the server's synchronous_standby_names "
+                        + "is empty.",
+                "Name the standbys in synchronous_standby_names, or leave synchronous heartbeats out.");
+    }
+
+    static Problem readOnly() {
+        return new Problem(
+                "READ_ONLY",
+                "The session is read-only, so this node can't tell other nodes what it does.",
+                "Connect to the primary, and set default_transaction_read_only = off for this role.");
+    }
+
+    static Problem tooOld(String version) {
+        return new Problem(
+                "SERVER_TOO_OLD",
+                "The server is Postgres " + version + ", which can't end the session of a node that fell silent.",
+                "Use Postgres 14 or newer.");
+    }
+
+    static Problem notPostgres(String version) {
+        return new Problem(
+                "NOT_POSTGRES",
+                "The server is not PostgreSQL but " + version
+                        + ". Nobody has checked whether its locks exclude anybody.",
+                "Use PostgreSQL itself, or a service that runs it.");
+    }
+
+    static Problem locksHeld() {
+        return new Problem(
+                "LOCKS_HELD",
+                "The new session already holds an advisory lock, so it is not a session of this node's own.",
+                "Give Highlander a connection that nobody has used before and that no pooler shares.");
+    }
+
+    static Problem locksNotShown() {
+        return new Problem(
+                "NO_ADVISORY_LOCKS",
+                "The server granted an advisory lock that does not appear in pg_locks, so its locks can't be "
+                        + "relied on.",
+                "Use PostgreSQL itself, not a database that merely speaks its protocol.");
+    }
+
+    /** {@code more} is how many other keys are concerned. */
+    static Problem sharedKey(Key key, int more, String application, String namespace) {
+        return new Problem(
+                "SHARED_KEY",
+                "The application " + application + " claims the key " + key
+                        + (more == 0 ? "" : " (and " + more + " more of this node's keys)") + " in the same namespace, "
+                        + namespace + ", so only one of the two applications runs it.",
+                "Give each application a namespace of its own. If both are meant to share the key, give them the same"
+                        + " application name.");
+    }
+
+    private static final String ONE_SERVICE =
+            "Give all nodes of a namespace the same lock service: PostgresLocks (--postgres)"
+                    + " or JdbcLocks (--jdbc).";
+
+    static Problem besideTables(String node) {
+        return new Problem(
+                "BESIDE_TABLES",
+                "The node " + node
+                        + " keeps its keys in tables of this database, and this node in advisory locks, so a key"
+                        + " that both claim may run twice.",
+                ONE_SERVICE);
+    }
+
+    static Problem heldInTables(Key key, String node) {
+        return new Problem(
+                "HELD_IN_TABLES",
+                "The key " + key + " does not start here, because the node " + node
+                        + " holds it in the table highlander_key.",
+                ONE_SERVICE);
+    }
+
+    static Problem tablesUnreadable(SQLException e) {
+        return new Problem(
+                "TABLES_UNREADABLE",
+                "This node can't see whether JdbcLocks holds its keys in the table highlander_key: " + message(e),
+                ONE_SERVICE);
+    }
+
+    public static Problem warned(String warning) {
+        return new Problem(
+                "WARNED",
+                "The server answered with a warning, so what it did can't be relied on: " + warning,
+                "If a wait for synchronous replication was cancelled, bring its standby back; else see the server's log.");
+    }
+
+    static Problem lockTableShare(int held) {
+        return new Problem(
+                "LOCK_TABLE_SHARE",
+                "This node holds " + held
+                        + " keys and leaves others unclaimed, because the server's shared lock table is nearly full.",
+                "Raise max_locks_per_transaction (the table holds it times max_connections) and restart the server, or run"
+                        + " fewer keys.");
+    }
+
+    /** It did what it was asked, and says beside it what somebody has to see to before long. */
+    static Problem serverWarns(ServerErrorMessage warning) {
+        String detail = warning.getDetail() == null ? "" : " " + warning.getDetail();
+        return new Problem(
+                "SERVER_WARNS",
+                "The server warns of trouble to come: " + warning.getMessage() + "." + detail,
+                warning.getHint() == null ? "See the server's log." : warning.getHint());
+    }
+
+    static Problem noConnection(String what) {
+        return new Problem(
+                "NO_CONNECTION",
+                withoutSecrets(what),
+                "Give Highlander a source that makes new connections to Postgres.");
+    }
+
+    /** The problem behind a failed connection or request. */
+    static Problem behind(Throwable t, String where) {
+        if (t instanceof RefusedException refused) {
+            return refused.problem();
+        }
+        return t instanceof SQLException e
+                ? of(e, where)
+                : noConnection("Making or using a connection failed: " + t + ".");
+    }
+
+    // What the server or the driver says.
+
+    /** Finds the problem by the error's SQLSTATE. {@code where} names the server without secrets. */
+    static Problem of(SQLException e, String where) {
+        String state = e.getSQLState() == null ? "" : e.getSQLState();
+        String said = message(e);
+        if (isOfCertificates(e)) {
+            return new Problem(
+                    "CERTIFICATE",
+                    "The certificate of Postgres at " + where + " is not trusted by this node: " + reason(e),
+                    "Name the authority that signed it in sslrootcert, and connect to a host that it names. Or use a "
+                            + "weaker sslmode.");
+        }
+        if (causedBy(e, FileNotFoundException.class)) {
+            return new Problem(
+                    "CERTIFICATE",
+                    "A file for the encrypted connection can't be read: " + reason(e),
+                    "Name the right file as sslrootcert, sslcert or sslkey, or use an sslmode that needs none.");
+        }
+        return switch (state) {
+            case "28P01", "28000" ->
+                new Problem(
+                        "AUTHENTICATION",
+                        "Postgres at " + where + " refused the log-in: " + said,
+                        "Check user and password, and the server's pg_hba.conf.");
+            // The driver's own: the server asks for a password and there is none, or has no SSL and it is required.
+            case "08004" ->
+                new Problem(
+                        "AUTHENTICATION",
+                        "Postgres at " + where + " and this node can't agree on a log-in: " + said,
+                        "Give the password that the server asks for, or an sslmode that it speaks; see its pg_hba.conf.");
+            case "3D000" ->
+                new Problem(
+                        "NO_DATABASE",
+                        "Postgres at " + where + " has no such database: " + said,
+                        "Create the database or correct its name in the URL.");
+            case "42501" ->
+                new Problem(
+                        "PRIVILEGE",
+                        "The role lacks a privilege: " + said,
+                        "Grant it; Highlander needs CONNECT on the database, and with a ledger the use of its tables.");
+            case "53300" ->
+                new Problem(
+                        "TOO_MANY_CONNECTIONS",
+                        "Postgres at " + where + " has no connection left: " + said,
+                        "Raise max_connections, or the role's CONNECTION LIMIT; each node needs one connection.");
+            case "53200" -> isAbout(e, "Lock") ? lockTableFull(said) : outOfMemory(said);
+            case "54000" -> isAbout(e, "Notify") ? queueFull(said) : wraparound(said);
+            case "55000" ->
+                new Problem(
+                        "FUNCTION_REFUSED",
+                        "Postgres at " + where + " refuses a function that Highlander needs: " + said,
+                        "On Aurora, set rds.logical_replication=1 in the cluster's parameter group and restart it. Elsewhere,"
+                                + " see the server's log.");
+            case "55P03" -> LedgerProblems.locked(said);
+            // The driver tells the server which zone the JVM is in.
+            case "22023" ->
+                said.contains("TimeZone")
+                        ? new Problem(
+                                "TIME_ZONE",
+                                "Postgres at " + where + " does not know this JVM's time zone, "
+                                        + TimeZone.getDefault().getID() + ".",
+                                "Start the JVM with -Duser.timezone=UTC, or with another zone that the server knows.")
+                        : serverError(state, where, said);
+            // Poolers answer everything with a violation of the protocol. The driver's own say nothing of a server.
+            case "08P01" ->
+                serverMessage(e) == null
+                        ? unreachable(e, where, said)
+                        : new Problem(
+                                "CONNECTION_REFUSED",
+                                "Postgres at " + where + ", or a pooler before it, refused the connection: " + said,
+                                "Check user, password and database, and the limits and the log of the pooler.");
+            // A server that speaks another language says the second of both.
+            case "25006" -> said.contains("recovery") ? ProtocolProblems.inRecovery() : readOnly();
+            case "57P03" ->
+                new Problem(
+                        "STARTING_OR_STOPPING",
+                        "Postgres at " + where + " is starting up or shutting down: " + said,
+                        "Nothing to do: nodes keep trying.");
+            case "57P05" ->
+                new Problem(
+                        "SESSION_IDLE",
+                        "The server ended this session because it was silent for more than the lease.",
+                        "Nothing to do, if this process was frozen or overloaded; else look for what stopped it.");
+            // Somebody else's prepared statement, or ours is gone: the session was another one's a moment ago.
+            case "42P05", "26000" -> pooler();
+            case "57P01", "57P02" ->
+                new Problem(
+                        "SESSION_ENDED",
+                        "The server ended this session: " + said,
+                        "Nothing to do: this node connects again.");
+            case "0A000" ->
+                new Problem(
+                        "UNSUPPORTED",
+                        "The server lacks what Highlander needs: " + said,
+                        "Use PostgreSQL 14 or newer itself, not a database that merely speaks its protocol.");
+            default ->
+                state.startsWith("08") || state.isEmpty()
+                        ? unreachable(e, where, said)
+                        : serverError(state, where, said);
+        };
+    }
+
+    private static Problem unreachable(SQLException e, String where, String said) {
+        // The driver only says that it could not connect. An unknown host is a cause of that.
+        String why = causedBy(e, UnknownHostException.class) ? "no address is known for this host." : said;
+        return new Problem(
+                "UNREACHABLE",
+                "Postgres at " + where + " can't be reached: " + why,
+                "Check host, port and network; nodes keep trying.");
+    }
+
+    private static Problem serverError(String state, String where, String said) {
+        return new Problem(
+                "SERVER_ERROR",
+                "Postgres at " + where + " reports " + state + ": " + said,
+                "See the server's log; nodes keep trying.");
+    }
+
+    private static Problem lockTableFull(String said) {
+        return new Problem(
+                "LOCK_TABLE_FULL",
+                "The server's shared lock table is full: " + said,
+                "Raise max_locks_per_transaction (the table holds it times max_connections) and restart the server, or run"
+                        + " fewer keys.");
+    }
+
+    private static Problem outOfMemory(String said) {
+        return new Problem(
+                "OUT_OF_MEMORY",
+                "The server has no memory left: " + said,
+                "Give its machine more, or let it use less: see work_mem, shared_buffers and max_connections.");
+    }
+
+    private static Problem queueFull(String said) {
+        return new Problem(
+                "NOTIFY_QUEUE_FULL",
+                "The server's queue of notifications is full: " + said,
+                "End the session that listens and has been in one transaction for the longest time; the queue can't be"
+                        + " emptied before.");
+    }
+
+    private static Problem wraparound(String said) {
+        return new Problem(
+                "NO_TRANSACTION_NUMBERS",
+                "The server refuses to write, because it is running out of transaction numbers: " + said,
+                "Run VACUUM in the database that the server's log names. Until then nothing new starts.");
+    }
+
+    /**
+     * Whether that word is in the name of the place in the server's source that the error comes from, since its words are in
+     * the server's language; true where that is not known.
+     */
+    private static boolean isAbout(SQLException e, String word) {
+        ServerErrorMessage message = serverMessage(e);
+        return message == null
+                || message.getRoutine() == null
+                || message.getRoutine().contains(word);
+    }
+
+    private static @Nullable ServerErrorMessage serverMessage(SQLException e) {
+        return e instanceof PSQLException said ? said.getServerErrorMessage() : null;
+    }
+
+    /** Whether the server has done nothing of a statement since it had no room for it, or somebody else's lock was in the way. */
+    public static boolean isLeftUndone(SQLException e) {
+        return List.of("53200", "54000", "55P03").contains(String.valueOf(e.getSQLState()));
+    }
+
+    /** Whether an error ends the connection. Any other is only the server's answer to a statement. */
+    static boolean isOfConnection(SQLException e) {
+        String state = String.valueOf(e.getSQLState());
+        return !state.matches("[0-9A-Z]{5}") || state.startsWith("08") || state.startsWith("57P");
+    }
+
+    /**
+     * Whether a warning is about the server's upkeep, not about the statement that it came with: that the queue of
+     * notifications, or the numbers of transactions, run out. Known by the place in the server's source that gives it, since
+     * its words are in the server's language.
+     */
+    static boolean isOfUpkeep(ServerErrorMessage warning) {
+        return "asyncQueueFillWarning".equals(warning.getRoutine())
+                || "GetNewTransactionId".equals(warning.getRoutine());
+    }
+
+    /** Whether a warning says that this session does not hold a lock that it was to give back. */
+    static boolean isOfLostLock(ServerErrorMessage warning) {
+        return "LockRelease".equals(warning.getRoutine());
+    }
+
+    /**
+     * Whether a certificate is the reason. The driver only says that it could not connect, and its causes say why. A
+     * certificate for another host has no cause, but its message names the verifier in every language.
+     */
+    private static boolean isOfCertificates(SQLException e) {
+        return causedBy(e, GeneralSecurityException.class)
+                || String.valueOf(e.getMessage()).contains("HostnameVerifier");
+    }
+
+    private static boolean causedBy(Throwable e, Class<? extends Throwable> type) {
+        for (Throwable each = e; each != null; each = each.getCause()) {
+            if (type.isInstance(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The message of the innermost cause. */
+    private static String reason(Throwable e) {
+        Throwable last = e;
+        while (last.getCause() != null) {
+            last = last.getCause();
+        }
+        return last.getMessage() + ".";
+    }
+
+    /** Whether a refusal may end by itself, for instance when a standby is promoted or a pooler has its server back. */
+    static boolean mayPass(Problem problem) {
+        return List.of("IN_RECOVERY", "READ_ONLY", "CONNECTION_REFUSED", "TOO_MANY_CONNECTIONS")
+                .contains(problem.code());
+    }
+
+    /** The condition of a node that has this problem and runs nothing. */
+    static Condition conditionOf(Problem problem) {
+        return isRefusal(problem) ? Condition.refused(problem) : Condition.connecting(problem);
+    }
+
+    /** Whether somebody has to correct something first. Otherwise the node soon tries again. */
+    public static boolean isRefusal(Problem problem) {
+        return switch (problem.code()) {
+            case "UNREACHABLE",
+                    "STARTING_OR_STOPPING",
+                    "SESSION_IDLE",
+                    "SESSION_ENDED",
+                    "LOCK_GONE",
+                    "DEAF",
+                    "WARNED",
+                    "LEDGER_LOCKED",
+                    "SERVER_ERROR" -> false;
+            default -> true;
+        };
+    }
+
+    /** Cuts everything behind it, because nobody can tell where a password ends. */
+    private static String withoutSecrets(String said) {
+        return SECRET.matcher(said).replaceFirst("$1***.");
+    }
+
+    static String message(SQLException e) {
+        String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        String line = message.lines().findFirst().orElse(message).strip();
+        if (line.regionMatches(true, 0, "fatal: ", 0, 7) || line.regionMatches(true, 0, "error: ", 0, 7)) {
+            line = line.substring(7);
+        }
+        line = withoutSecrets(line);
+        return line.endsWith(".") || line.isEmpty() ? line : line + ".";
+    }
+}

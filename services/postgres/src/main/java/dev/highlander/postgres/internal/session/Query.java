@@ -1,0 +1,118 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.postgres.internal.protocol.LockId;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Executes single statements. Parameters come in their order, as {@link #set} takes them. */
+public final class Query {
+    /** A lock is three parameters of a statement. */
+    private static final List<Function<LockId, Integer>> LOCK = List.of(LockId::classId, LockId::objId, LockId::subId);
+
+    /** How long a visitor, such as {@code highlander history}, waits for a lock. It gives up on a reply after 10 s. */
+    public static final long VISITOR_LOCK_MILLIS = 4000;
+
+    private static final String LIMIT = "select pg_catalog.set_config('lock_timeout', '";
+
+    private Query() {}
+
+    /**
+     * Makes the server give up {@code sql} after it has waited that long for a lock. Otherwise the request would stay there
+     * after its client has left. The limit ends with the transaction, so it reaches no other client of a pooler.
+     */
+    public static String within(long lockMillis, String sql) {
+        return LIMIT + lockMillis + "', true);\n" + sql;
+    }
+
+    /** Executes statements as one transaction in one round trip, so that a client that is cut off leaves no lock behind. */
+    static void together(Connection connection, long lockMillis, List<String> statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(within(lockMillis, String.join(";\n", statements)));
+        }
+    }
+
+    private static PreparedStatement execute(PreparedStatement statement, String sql) throws SQLException {
+        statement.execute();
+        if (sql.startsWith(LIMIT)) {
+            statement.getMoreResults();
+        }
+        return statement;
+    }
+
+    /** Reads the present row. */
+    public interface Reader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    /** All rows. */
+    public static <T> List<T> all(Connection connection, String sql, List<?> parameters, Reader<T> reader)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet row =
+                        execute(set(statement, parameters.toArray()), sql).getResultSet()) {
+            List<T> all = new ArrayList<>();
+            while (row.next()) {
+                all.add(reader.read(row));
+            }
+            return all;
+        }
+    }
+
+    /** The first column of all rows. */
+    public static List<String> texts(Connection connection, String sql, Object... parameters) throws SQLException {
+        return all(connection, sql, List.of(parameters), row -> row.getString(1));
+    }
+
+    /** The first column of the first row; null if there is none. */
+    public static @Nullable String one(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql);
+                ResultSet row = set(statement, parameters).executeQuery()) {
+            return row.next() ? row.getString(1) : null;
+        }
+    }
+
+    /** Executes a statement that has no rows, and returns how many it has changed. */
+    public static int update(Connection connection, String sql, @Nullable Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            return execute(set(statement, parameters), sql).getUpdateCount();
+        }
+    }
+
+    /** Sets all parameters. A {@link LockId} is three of them, and a collection of locks is three arrays. */
+    public static PreparedStatement set(PreparedStatement statement, @Nullable Object... parameters)
+            throws SQLException {
+        int place = 0;
+        for (Object each : parameters) {
+            if (each instanceof LockId lock) {
+                for (Function<LockId, Integer> part : LOCK) {
+                    statement.setInt(++place, part.apply(lock));
+                }
+            } else if (each instanceof Collection<?> locks) {
+                for (Function<LockId, Integer> part : LOCK) {
+                    statement.setString(++place, array(locks, lock -> part.apply((LockId) lock)));
+                }
+            } else {
+                statement.setObject(++place, each);
+            }
+        }
+        return statement;
+    }
+
+    /** An array as the server reads it. */
+    public static <T> String array(Collection<T> items, Function<? super T, ? extends Number> form) {
+        StringJoiner array = new StringJoiner(",", "{", "}");
+        for (T item : items) {
+            array.add(form.apply(item).toString());
+        }
+        return array.toString();
+    }
+}

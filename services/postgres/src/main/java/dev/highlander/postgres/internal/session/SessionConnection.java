@@ -1,0 +1,263 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Holder;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.Presence;
+import dev.highlander.postgres.internal.protocol.Reply;
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
+
+/** Prepares a session's statements, reads their answers, and listens. Used by one thread, except for {@link #wake}. */
+public final class SessionConnection {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+
+    /** The longest wait on a connection that nothing can wake. */
+    private static final long BLIND_WAIT_NANOS = 20_000_000L;
+
+    /**
+     * A notification.
+     *
+     * @param sender the backend that sent it, as the server says
+     * @param payload what it said
+     */
+    public record Notification(int sender, String payload) {}
+
+    private final Connector.Link link;
+    private final Connection connection;
+    private final PGConnection driver;
+    private final Connector.Waker waker;
+    private final DatabaseEncoding text;
+    private final String channel;
+    private final LockRequests requests;
+    private final @Nullable LedgerNotes notes;
+    private final Set<String> toldOf = new HashSet<>();
+    private final Map<String, PreparedStatement> statements = new HashMap<>();
+
+    /** {@code access} is null for a session without a ledger. */
+    SessionConnection(
+            Connector.Link link,
+            SessionSettings settings,
+            Timeline timeline,
+            @Nullable LedgerAccess access,
+            Conversation conversation)
+            throws SQLException {
+        this.link = link;
+        this.connection = link.connection();
+        this.driver = connection.unwrap(PGConnection.class);
+        this.waker = link.waker();
+        this.text = DatabaseEncoding.of(connection);
+        this.channel = settings.channel();
+        LedgerRequests ledger =
+                access == null ? null : new LedgerRequests(this, access, timeline, conversation, settings);
+        this.requests = new LockRequests(this, settings, timeline, ledger);
+        this.notes = access == null
+                ? null
+                : new LedgerNotes(connection, access.table(), settings.namespace(), settings.lockMillis());
+    }
+
+    LockRequests requests() {
+        return requests;
+    }
+
+    /** Null without a ledger. */
+    @Nullable
+    LedgerNotes notes() {
+        return notes;
+    }
+
+    /** For statements that are not prepared once in a session. */
+    Connection plain() {
+        return connection;
+    }
+
+    String channel() {
+        return channel;
+    }
+
+    /** Once in a session. */
+    void warn(Problem of) {
+        if (toldOf.add(of.code())) {
+            LOG.log(System.Logger.Level.WARNING, of.toString());
+        }
+    }
+
+    /** Places and the tokens of the terms there. */
+    Reply tokens(PreparedStatement statement, List<LockId> locks) throws SQLException, RefusedException {
+        Map<LockId, Long> tokens = new HashMap<>();
+        try (ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                tokens.put(locks.get(rows.getInt(1) - 1), rows.getLong(2));
+            }
+        }
+        refuseWarnings(statement);
+        return new Reply.Began(tokens);
+    }
+
+    /** The locks for which there is a row whose second column is true. The first column is the place in {@code locks}. */
+    Set<LockId> places(PreparedStatement statement, List<LockId> locks) throws SQLException, RefusedException {
+        Set<LockId> done = new LinkedHashSet<>();
+        try (ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                if (rows.getBoolean(2)) {
+                    done.add(locks.get(rows.getInt(1) - 1));
+                }
+            }
+        }
+        refuseWarnings(statement);
+        return done;
+    }
+
+    /** Finds the holder of {@code lock}. {@code tokens} gives the token of a backend's term, if it is known. */
+    Optional<Holder> holder(LockId lock, IntFunction<OptionalLong> tokens) throws SQLException {
+        try (ResultSet row = prepare(Sql.HOLDER, lock).executeQuery()) {
+            if (!row.next()) {
+                return Optional.empty();
+            }
+            String name = row.getString(1);
+            int backend = row.getInt(3);
+            return Optional.of(new Holder(
+                    name == null || name.isEmpty() ? "backend " + backend : DatabaseEncoding.nodeOf(name),
+                    Optional.ofNullable(row.getString(2)),
+                    tokens.apply(backend),
+                    Optional.empty()));
+        }
+    }
+
+    /** Answers the question about this node's keys, if the server has room for that. */
+    void answer(long nonce, List<Presence> presences) throws SQLException {
+        List<String> messages = new ArrayList<>(presences.stream()
+                .map(presence -> text.write(presence.wire(nonce)))
+                .toList());
+        messages.add("that-is-all " + nonce);
+        say(messages);
+    }
+
+    /** Sends notifications, if there is room for them. */
+    void say(List<String> messages) throws SQLException {
+        try {
+            tell(messages);
+        } catch (SQLException e) {
+            if (!Problems.isLeftUndone(e)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Sends notifications, and fails if there is no room for them. */
+    void tell(List<String> messages) throws SQLException {
+        Array all = connection.createArrayOf("text", messages.toArray());
+        prepare(Sql.ANSWER, channel, all).executeQuery().close();
+    }
+
+    /** The notifications since the last call. Does not wait. */
+    List<Notification> notifications() throws SQLException {
+        return convert(driver.getNotifications());
+    }
+
+    /** Waits until a notification comes, somebody calls {@link #wake}, or the time is over. */
+    List<Notification> await(long nanos) throws SQLException {
+        // If the driver has notifications already, it does not wait, but reads on. It would take a wake-up in the
+        // middle of a message for its end, and the next reply would begin with the other half.
+        List<Notification> before = notifications();
+        if (!before.isEmpty()) {
+            return before;
+        }
+        if (waker == Connector.Waker.NONE) {
+            // Not in the driver, which would wait without a limit for the rest of a message that has begun to come.
+            LockSupport.parkNanos(this, Math.min(nanos, BLIND_WAIT_NANOS));
+            return notifications();
+        }
+        long millis = Math.max(1, nanos / 1_000_000);
+        waker.mayBeWoken(true);
+        try {
+            return convert(driver.getNotifications((int) Math.min(Integer.MAX_VALUE, millis)));
+        } finally {
+            waker.mayBeWoken(false);
+        }
+    }
+
+    void wake() {
+        waker.wake();
+    }
+
+    /** Says good-bye. */
+    void close() throws SQLException {
+        link.close();
+    }
+
+    /** Closes the socket without a word. */
+    void abort() {
+        link.abort();
+    }
+
+    public static List<Notification> convert(PGNotification @Nullable [] came) {
+        List<Notification> all = new ArrayList<>();
+        if (came != null) {
+            for (PGNotification one : came) {
+                all.add(new Notification(one.getPID(), one.getParameter()));
+            }
+        }
+        return all;
+    }
+
+    /** A cancelled wait for synchronous replication, for one, is a success with a warning. */
+    void refuseWarnings(PreparedStatement statement) throws SQLException, RefusedException {
+        refuse(statement.getWarnings());
+        refuse(connection.getWarnings());
+        connection.clearWarnings();
+    }
+
+    private void refuse(@Nullable SQLWarning first) throws RefusedException {
+        for (SQLWarning each = first; each != null; each = each.getNextWarning()) {
+            ServerErrorMessage said = each instanceof PSQLWarning warning ? warning.getServerErrorMessage() : null;
+            if (said != null && Problems.isOfLostLock(said)) {
+                continue; // the reply says so, too
+            }
+            if (said == null || !Problems.isOfUpkeep(said)) {
+                throw new RefusedException(Problems.warned(String.valueOf(each.getMessage())));
+            }
+            warn(Problems.serverWarns(said));
+        }
+    }
+
+    /** Each statement is prepared once in a session. */
+    PreparedStatement prepare(String sql, Object... parameters) throws SQLException {
+        PreparedStatement statement = statements.get(sql);
+        if (statement == null) {
+            statement = connection.prepareStatement(sql);
+            statements.put(sql, statement);
+        }
+        return Query.set(statement, parameters);
+    }
+
+    DatabaseEncoding text() {
+        return text;
+    }
+
+    Array texts(List<LockId> locks, Function<LockId, String> of) throws SQLException {
+        return connection.createArrayOf(
+                "text", locks.stream().map(of).map(text::write).toArray());
+    }
+}

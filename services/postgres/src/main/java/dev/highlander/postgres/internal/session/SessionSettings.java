@@ -1,0 +1,36 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.postgres.internal.protocol.LockId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings that all sessions of a node share.
+ *
+ * @param keepsLedger whether it keeps the ledger of the namespace
+ * @param schema the schema of the ledger; null for any that has it, or else the first of the search path in which it may be
+ *     created
+ * @param synchronous whether heartbeats wait for the standbys that the server's commits wait for
+ */
+public record SessionSettings(
+        Node node,
+        Namespace namespace,
+        Lease lease,
+        boolean keepsLedger,
+        @Nullable String schema,
+        boolean synchronous) {
+    LockId leaseLock() {
+        return Channels.leaseLock(namespace, lease, keepsLedger);
+    }
+
+    /** How long a statement may wait for somebody else's lock on a table. The session survives that wait. */
+    long lockMillis() {
+        return lease.replyLimit() / 2_000_000;
+    }
+
+    String channel() {
+        return Channels.channel(namespace);
+    }
+}

@@ -1,0 +1,118 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Namespace;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The tables beside a ledger, which serve all namespaces of its schema.
+ *
+ * <p>They are created together, when a node connects. A table that appears later, for instance at a handover, stops the
+ * logical replication of its database.
+ */
+public enum SideTables {
+    RUNS("highlander_runs", "How the runs of commands ended that need a key of Highlander.", """
+                classid integer not null, -- the lock: as in pg_locks
+                objid integer not null,
+                objsubid integer not null,
+                token bigint not null, -- of the term
+                key text not null,
+                node text not null,
+                began timestamp with time zone not null,
+                ended timestamp with time zone not null,
+                status integer,
+                succeeded boolean not null,
+                primary key (classid, objid, objsubid, token)
+            """),
+    NOTES("highlander_notes", "What nodes of Highlander are told when they start, such as that a key is paused.", """
+                namespace text not null, -- its hash
+                id uuid not null,
+                note text not null,
+                primary key (namespace, id)
+            """),
+    TICKS("highlander_ticks", "The latest tick of each cron schedule that runs as a singleton of Highlander.", """
+                namespace text,
+                key text,
+                schedule text,
+                tick timestamptz not null,
+                token bigint not null, -- of the latest term
+                node text not null,
+                primary key (namespace, key, schedule)
+            """);
+
+    /**
+     * The tables that are missing in a schema, if this role may create them there. Ticks are looked up by the search path, so a
+     * new table must not hide one that is in use.
+     */
+    private static final String MISSING = "select t from pg_namespace n, unnest(?::text[]) t where n.nspname = ?"
+            + " and has_schema_privilege(n.oid, 'CREATE') and not exists (select from pg_class c where c.relname = t::name"
+            + " and (c.relnamespace = n.oid"
+            + " or t = ? and pg_table_is_visible(c.oid) and n.nspname = any (current_schemas(false))))";
+
+    private static final String OF_LEDGER =
+            " from pg_class c join pg_namespace n on n.oid = c.relnamespace and n.nspname = ? and c.relname = ?";
+
+    /** The statements that give a table the grants of the ledger. */
+    private static final String GRANTS = "select format('grant %s on %s to %s%s', a.privilege_type, ?::text,"
+            + " case a.grantee when 0 then 'public' else a.grantee::regrole::text end,"
+            + " case when a.is_grantable then ' with grant option' end)" + OF_LEDGER
+            + ", aclexplode(coalesce(c.relacl, acldefault('r', c.relowner))) a";
+
+    /** The statement that gives a table to the ledger's owner, if this role may do that. */
+    private static final String OWNER = "select format('alter table %s owner to %s', ?::text, c.relowner::regrole)"
+            + OF_LEDGER
+            + " where current_setting('is_superuser')::bool or has_schema_privilege(c.relowner, n.oid, 'CREATE')"
+            + " and pg_has_role(c.relowner,"
+            + " case when current_setting('server_version_num')::int < 160000 then 'MEMBER' else 'SET' end)";
+
+    private final String table;
+    private final String comment;
+    private final String columns;
+
+    SideTables(String table, String comment, String columns) {
+        this.table = table;
+        this.comment = comment;
+        this.columns = columns;
+    }
+
+    public LedgerTable in(String schema) {
+        return new LedgerTable(schema, table);
+    }
+
+    /** The statements that create the table, and let {@code roles} use it. They do no harm if it exists. */
+    public List<String> statements(String schema, Collection<String> roles) {
+        String name = in(schema).sql();
+        List<String> create = List.of(
+                "create table if not exists " + name + " (\n" + columns + ")",
+                "comment on table " + name + " is '" + comment + "'");
+        return LedgerSchema.withGrants(create, in(schema), roles);
+    }
+
+    /**
+     * Creates all missing tables, with the owner and the grants of {@code ledger}. Does nothing if this role may not create
+     * tables in that schema.
+     */
+    public static void complete(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
+        String schema = ledger.schema();
+        String names = "{" + RUNS.table + "," + NOTES.table + "," + TICKS.table + "}";
+        List<String> missing = Query.texts(connection, MISSING, names, schema, TICKS.table);
+        if (missing.isEmpty()) {
+            return;
+        }
+        List<String> all = new ArrayList<>();
+        // Two sessions that create a table at once would disturb each other.
+        all.add("select pg_advisory_xact_lock(" + Channels.nodes(Namespace.DEFAULT) + ", 0)");
+        for (SideTables each : values()) {
+            if (missing.contains(each.table)) {
+                all.addAll(each.statements(schema, List.of()));
+                for (String sql : List.of(GRANTS, OWNER)) {
+                    all.addAll(Query.texts(connection, sql, each.in(schema).sql(), schema, ledger.name()));
+                }
+            }
+        }
+        Query.together(connection, lockMillis, all);
+    }
+}

@@ -1,0 +1,192 @@
+package dev.highlander.postgres.internal.session;
+
+/**
+ * The statements of a session. Locks come as three arrays of the same length ({@code classid}, {@code objid},
+ * {@code objsubid}), and answers give the place in them.
+ */
+public final class Sql {
+    private Sql() {}
+
+    static final String LOCKS = "unnest(?::int[], ?::int[], ?::int[]) with ordinality as k(a, b, s, i)";
+    private static final String NUMBER = "(k.a::bigint << 32) | (k.b::bigint & 4294967295)";
+    static final String NAME =
+            "lpad(to_hex(k.a), 8, '0') || lpad(to_hex(k.b), 8, '0') || case k.s when 2 then 'p' else '' end";
+    /**
+     * All advisory locks of a session are in its own database. A look-up of that database would take a place in the
+     * server's table of locks, and a full table must not end a check.
+     */
+    private static final String OURS = "l.locktype = 'advisory' and l.pid = pg_backend_pid() and l.granted";
+
+    /** Whether this session holds that lock, as the server shows it. The server reads the locks of all sessions for that. */
+    private static final String SHOWN = " where ((k.a::oid, k.b::oid, k.s) in (select l.classid, l.objid, l.objsubid"
+            + " from pg_locks l where " + OURS + " and l.mode = 'ExclusiveLock')) is true";
+
+    /**
+     * Rule 4: a statement says something about a lock only if this session holds it.
+     *
+     * <p>A look at {@code pg_locks} would take longer with each lock on the server. So the statement takes the lock once
+     * more, until its transaction ends. That succeeds if the session holds the lock or nobody does. Only in the first case
+     * can the session give back its own hold, which it then takes again. The lock is not free in between, because the
+     * transaction has it.
+     */
+    static final String HELD = " where case k.s when 1 then " + held(NUMBER) + " else " + held("k.a, k.b") + " end";
+
+    /**
+     * Rule 3: like {@link #HELD}, but the session does not take its own hold again. So the lock is free when the transaction
+     * has ended. By then, the server has queued the messages of the transaction.
+     */
+    static final String GIVEN_BACK =
+            " where case k.s when 1 then " + givenBack(NUMBER) + " else " + givenBack("k.a, k.b") + " end";
+
+    private static String held(String lock) {
+        return "case when " + givenBack(lock) + " then pg_try_advisory_lock(" + lock + ") else false end";
+    }
+
+    private static String givenBack(String lock) {
+        return "case when pg_try_advisory_xact_lock(" + lock + ") then pg_advisory_unlock(" + lock + ") else false end";
+    }
+
+    /**
+     * A column for each statement with a notification. While such a transaction commits, it has a lock that all
+     * databases of the server share, and all other notifications wait for it. So it must not wait for a disk or a
+     * standby, even if it has written something, as a look at a table can. An earlier statement writes what has to
+     * last.
+     */
+    public static final String AT_ONCE = ", (select set_config('synchronous_commit', 'off', true))";
+
+    /**
+     * Tries locks in their order, until it has as many as the last parameter allows. Returns a row for each lock that it gets,
+     * or one row without a place. Sends {@code mark} once for all of them, because the server drops what a transaction repeats.
+     *
+     * <p>Do not sort before the limit: the server would then take locks that no row reports.
+     */
+    public static final String TRY = "select got.i, got.i is not null, pg_is_in_recovery(),"
+            + " (select current_setting('synchronous_standby_names') = '')" + AT_ONCE
+            + " from (select) one left join (select k.i from " + LOCKS
+            + " where case when pg_is_in_recovery() then false when case k.s when 1 then"
+            + " pg_try_advisory_lock(" + NUMBER + ") else pg_try_advisory_lock(k.a, k.b) end"
+            + " then pg_notify(?, 'mark ' || ?) is not null else false end limit ?) got on true";
+
+    /** The places in the server's table of locks: for each session, and in all. */
+    static final String PLACES = "select s.each, s.each * (current_setting('max_connections')::bigint"
+            + " + current_setting('max_prepared_transactions')::bigint)"
+            + " from (select current_setting('max_locks_per_transaction')::bigint as each) s";
+
+    private static final String TAKEN_PLACES = "count(*) filter (where not l.fastpath)";
+
+    static final String TAKEN = "select " + TAKEN_PLACES + " from pg_locks l";
+
+    /** After a failed statement, gives back those of its locks that this session still holds. */
+    static final String UNDO = "select k.i, case k.s when 1 then pg_advisory_unlock(" + NUMBER
+            + ") else pg_advisory_unlock(k.a, k.b) end from " + LOCKS + SHOWN;
+
+    /**
+     * Makes the token of each term from the timeline of the server's log and the number of the transaction, so it also
+     * grows over promotions. A crash could repeat the number of a transaction that has written nothing. The emitted
+     * message forces a flush, and a wait for the standbys for which commits wait. Without a lock, there is nothing to
+     * wait for.
+     */
+    static String begin(Timeline timeline) {
+        return "with held as materialized (select k.* from " + LOCKS + HELD + ") select k.i, t.token from held k, ("
+                + token(timeline) + " where exists (select from held) offset 0) t";
+    }
+
+    /** Makes such a token without a lock, for a later term. */
+    static String token(Timeline timeline) {
+        return "select ((" + timeline.sql() + " - 1) << 44) | pg_current_xact_id()::text::bigint as token,"
+                + " pg_logical_emit_message(true, 'highlander', 'run')";
+    }
+
+    public static final String RUN = "select k.i, pg_notify(?, 'run ' || " + NAME
+            + " || ' ' || k.t || ' ' || ?) is not null"
+            + AT_ONCE + " from unnest(?::int[], ?::int[], ?::int[], ?::bigint[]) with ordinality as k(a, b, s, t, i)"
+            + HELD;
+
+    static final String ASK = "select true, pg_notify(?, 'ask')" + AT_ONCE;
+
+    static final String SAY_CLEAN = "pg_notify(?, 'clean ' || " + NAME + " || ' ' || k.t) is not null";
+    static final String SAY_FREE = "pg_notify(?, 'free ' || " + NAME + ")" + AT_ONCE;
+
+    public static final String CLEAN = "select k.i, " + SAY_CLEAN + ", " + SAY_FREE + " from"
+            + " unnest(?::int[], ?::int[], ?::int[], ?::bigint[]) with ordinality as k(a, b, s, t, i)" + GIVEN_BACK;
+
+    public static final String UNLOCK = "select k.i, case k.s when 1 then pg_advisory_unlock(" + NUMBER
+            + ") else pg_advisory_unlock(k.a, k.b) end, " + SAY_FREE + " from " + LOCKS;
+
+    /**
+     * The server reads the locks of all sessions for this. So it also says how many there are, and computes a {@code Digest}
+     * that takes no longer than the reading.
+     */
+    private static final String CHECKS = "select not pg_is_in_recovery() and coalesce(sum(hashint8extended("
+            + "l.objid::bigint, (l.classid::bigint << 2) | l.objsubid::bigint) >> 24) filter (where " + OURS
+            + "), 0) = ?::bigint, current_setting('transaction_read_only')::bool, " + TAKEN_PLACES;
+
+    public static final String BEAT = beat(false, "");
+
+    /** A check with {@code more} columns. A synchronous one writes to the log, so it waits for the standbys as commits do. */
+    static String beat(boolean synchronous, String more) {
+        return CHECKS + more + (synchronous ? ", pg_logical_emit_message(true, 'highlander', 'beat')" : "")
+                + " from pg_locks l";
+    }
+
+    // Admission.
+
+    static final String IDENTITY = "select pg_backend_pid(), current_setting('server_version_num')::int,"
+            + " current_setting('server_version'), pg_is_in_recovery(), current_setting('transaction_read_only')::bool,"
+            + " (select count(*) from pg_locks l where " + OURS + "), current_setting('synchronous_standby_names')";
+
+    /** The message is outside of the transaction, so it waits for no standby. */
+    static final String EMIT = "select pg_logical_emit_message(false, 'highlander', 'connected')" + AT_ONCE;
+
+    /**
+     * No idle timeout runs while the server has received only a part of a request. From Postgres 17 on, the timeout for
+     * transactions ends such a session.
+     */
+    static final String LIMIT_SILENCE = "select set_config(name, ?, false) from pg_settings"
+            + " where name in ('idle_session_timeout', 'transaction_timeout')";
+
+    static final String READ_SETTING = "select setting from pg_settings where name = ?";
+
+    static final String TAKE_SHARED_LOCK = "select pg_try_advisory_lock_shared(?, ?)";
+
+    /** Which backend has that lock. */
+    static final String KEEPS = "select 1 from pg_locks l where l.locktype = 'advisory' and l.pid = ?"
+            + " and l.database = (select oid from pg_database where datname = current_database())"
+            + " and l.classid = ?::int::oid and l.objid = ?::int::oid and l.objsubid = 2";
+
+    static final String SHOWN_LEASE_LOCK = "select count(*) from pg_locks l where " + OURS
+            + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objid = ?::int::oid and l.objsubid = 2";
+
+    /** A lease of the other kind, with or without a ledger, comes first. */
+    static final String OTHER_LEASE =
+            "select l.objid::bigint::bit(32)::int from pg_locks l where l.locktype = 'advisory' and l.granted"
+                    + " and l.database = (select oid from pg_database where datname = current_database())"
+                    + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objid <> ?::int::oid and l.objsubid = 2"
+                    + " order by (l.objid::bigint::bit(32)::int < 0) = (? < 0) limit 1";
+
+    /**
+     * The schemas with a relation of that name, in the order of the search path, and whether it is a plain table that survives
+     * a crash.
+     */
+    static final String LEDGERS = "select n.nspname, c.relkind = 'r' and c.relpersistence = 'p' from pg_class c"
+            + " join pg_namespace n on n.oid = c.relnamespace where c.relname = ? and c.relkind in ('r', 'p', 'v', 'm', 'f')"
+            + " and c.relpersistence <> 't' order by array_position(current_schemas(false), n.nspname), n.nspname";
+
+    // Who holds what.
+
+    static final String HOLDER = "select a.application_name, host(a.client_addr), l.pid from pg_locks l"
+            + " left join pg_stat_activity a on a.pid = l.pid where l.locktype = 'advisory' and l.granted"
+            + " and l.database = (select oid from pg_database where datname = current_database())"
+            + " and l.mode = 'ExclusiveLock' and l.classid = ?::int::oid and l.objid = ?::int::oid and l.objsubid = ?";
+
+    public static final String ANSWER = "select pg_notify(?, m)" + AT_ONCE + " from unnest(?::text[]) m";
+
+    public static final String NODES_AND_LOCKS =
+            "select l.pid, a.application_name, host(a.client_addr), l.classid::bigint,"
+                    + " l.objid::bigint, l.objsubid, l.mode = 'ExclusiveLock' from pg_locks l"
+                    + " left join pg_stat_activity a on a.pid = l.pid where l.locktype = 'advisory' and l.granted"
+                    + " and l.database = (select oid from pg_database where datname = current_database())"
+                    + " and (l.mode = 'ExclusiveLock' or l.classid = ?::int::oid) and exists (select from pg_locks n"
+                    + " where n.locktype = 'advisory' and n.granted and n.pid = l.pid and n.database = l.database"
+                    + " and n.mode = 'ShareLock' and n.classid = ?::int::oid and n.objsubid = 2)";
+}

@@ -1,0 +1,207 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.ListenAddress;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.certificate.Certificates;
+import dev.highlander.postgres.internal.certificate.LifelineProof;
+import dev.highlander.postgres.internal.protocol.AnnouncementFormat;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.PostgresProtocol;
+import dev.highlander.postgres.internal.protocol.Reply;
+import dev.highlander.postgres.internal.protocol.Request;
+import dev.highlander.spi.Closing;
+import dev.highlander.spi.Sent;
+import dev.highlander.time.Time;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGNotification;
+import org.postgresql.core.Notification;
+
+/**
+ * Takes a key over and gives it back, without a server. A JVM loads and links code when it first runs. Without the
+ * rehearsal, that would happen during the first takeover, while nobody runs the child.
+ */
+final class TakeoverRehearsal implements Claimant {
+    private static final AtomicBoolean DONE = new AtomicBoolean();
+    private static final String NAME = "highlander-rehearsal";
+    /** Enough that the JVM compiles the code. */
+    private static final int TIMES = 50;
+
+    private static final InetSocketAddress HERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+
+    private static final int OURS = 1;
+    private static final int THEIRS = 2;
+
+    private final LockId lock = LockId.of(1);
+    /** Another process that can be asked whether it lives, if this node asks. */
+    private final @Nullable Announcement other;
+
+    private final Time time;
+    private final Conversation conversation;
+    private int started;
+
+    /** @param listens whether this node asks others whether they live */
+    TakeoverRehearsal(Time time, boolean listens) {
+        this.time = time;
+        this.other = listens ? new Announcement(RunId.random(), ListenAddress.of(HERE)) : null;
+        PostgresProtocol protocol = new PostgresProtocol(Lease.DEFAULT, LockId.of(0), () -> 0);
+        this.conversation = new Conversation(Lease.DEFAULT, time, protocol, this::release, () -> {});
+    }
+
+    /** On a thread of its own, in the first call of this JVM; not by clocks that a test turns. */
+    static void once(Time time, boolean listens) {
+        if (time == Time.system() && !DONE.getAndSet(true)) {
+            var unused = time.fork(NAME, () -> {
+                try {
+                    TakeoverRehearsal rehearsal = new TakeoverRehearsal(time, listens);
+                    boolean unusedToo = rehearsal.certify();
+                    int unusedAsWell = rehearsal.run();
+                    Condition unusedCondition = rehearsal.close();
+                } catch (RefusedException e) {
+                    throw new IllegalStateException("Nobody is there to refuse anything.", e);
+                } catch (OutOfMemoryError | LinkageError e) {
+                    // The application has ended meanwhile, or has no memory left. Nothing depends on the rehearsal.
+                }
+            });
+        }
+    }
+
+    /** Returns the number of starts. */
+    int run() throws RefusedException {
+        conversation.connected(OURS, null);
+        conversation.claim(1, Key.number(1), lock, this, true);
+        String run = "run " + lock.wire() + " 1 " + Lease.DEFAULT.length().toMillis();
+        if (other == null) {
+            hear(THEIRS, run);
+        } else {
+            hear(THEIRS, run + " " + AnnouncementFormat.wire(other));
+            conversation.hungUp(other.run());
+            conversation.certified(other.run());
+        }
+        hear(THEIRS, "clean " + lock.wire() + " 1");
+        for (Request request = conversation.next(); request != null && started < TIMES; request = conversation.next()) {
+            Sent sent = Sent.now(time);
+            conversation.replied(request, answer(request), sent, saidBy(request));
+        }
+        return started;
+    }
+
+    /** Lets another process answer and die, without a network. Returns whether its death is certain. */
+    boolean certify() {
+        if (other == null) {
+            return false;
+        }
+        Certificates certificates = new Certificates(Lease.DEFAULT.nanos(), () -> new byte[LifelineProof.NONCE]);
+        certificates.watch(Set.of(other), 0);
+        certificates.connected(1, HERE, 0);
+        for (Certificates.Action action : certificates.takeActions()) {
+            if (action instanceof Certificates.Action.Challenge challenge) {
+                byte[] answer = LifelineProof.answer(other.run(), HERE, HERE, challenge.bytes());
+                certificates.answered(1, answer, 0);
+            }
+        }
+        certificates.ended(1, true, 0);
+        certificates.refused(2, 0);
+        return certificates.isCertified(other.run());
+    }
+
+    /** Claims a key where there is no server, and closes the lock service. Returns the condition that this leaves. */
+    Condition close() {
+        CountDownLatch cancelled = new CountDownLatch(1);
+        Connector nowhere = new Connector() {
+            @Override
+            public Link connect(long timeoutMillis) throws Exception {
+                cancelled.await();
+                throw new SQLException("There is no server.");
+            }
+
+            @Override
+            public void cancel() {
+                cancelled.countDown();
+            }
+
+            @Override
+            public String where() {
+                return NAME;
+            }
+        };
+        SessionSettings settings =
+                new SessionSettings(Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false);
+        PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), null, NAME);
+        session.start();
+        session.claim(1, Key.number(1), LockId.of(1), this, false);
+        CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
+        Closing.await(session.close(unreleased::complete), unreleased, Lease.DEFAULT);
+        return session.conditions.present();
+    }
+
+    private void hear(int sender, String payload) {
+        conversation.heard(messages(sender, payload));
+    }
+
+    private static List<SessionConnection.Notification> messages(int sender, String... payloads) {
+        return SessionConnection.convert(Stream.of(payloads)
+                .map(payload -> new Notification("", sender, payload))
+                .toArray(PGNotification[]::new));
+    }
+
+    private void release(long hold, String ending) {
+        conversation.release(hold, ending);
+    }
+
+    private Reply answer(Request request) {
+        if (request instanceof Request.Try) {
+            return new Reply.Got(Set.of(lock), true, started + 1);
+        } else if (request instanceof Request.Begin) {
+            return new Reply.Began(Map.of(lock, started + 2L));
+        } else if (request instanceof Request.Run || request instanceof Request.Clean) {
+            return new Reply.Did(Set.of(lock));
+        }
+        return new Reply.Checked(true);
+    }
+
+    private List<SessionConnection.Notification> saidBy(Request request) {
+        String key = lock.wire();
+        if (request instanceof Request.Try) {
+            return messages(OURS, "mark " + (started + 1));
+        } else if (request instanceof Request.Run) {
+            long millis = Lease.DEFAULT.length().toMillis();
+            return messages(OURS, "run " + key + " " + (started + 2) + " " + millis);
+        } else if (request instanceof Request.Clean) {
+            return messages(OURS, "clean " + key + " " + (started + 1), "free " + key);
+        }
+        return List.of();
+    }
+
+    @Override
+    public void granted(Hold hold) {}
+
+    @Override
+    public void startable(Hold hold) {
+        started++;
+        hold.release();
+    }
+
+    @Override
+    public void lost(Hold hold, Loss why) {
+        hold.release();
+    }
+}

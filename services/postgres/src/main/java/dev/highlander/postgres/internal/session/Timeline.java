@@ -1,0 +1,68 @@
+package dev.highlander.postgres.internal.session;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+
+/**
+ * The ways to read the timeline of a server's log. Each promotion raises it. Tokens begin with it, and it shows which
+ * rows of the ledger a promotion may have lost. Hosted servers refuse some functions, so a session finds out once what
+ * it can use.
+ */
+public enum Timeline {
+    /** From the name of the present log file. */
+    OF_LOG("('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int::bigint"),
+
+    /**
+     * From the control file. From a promotion to the first checkpoint after it, only the end of the recovery has the
+     * new timeline. That is read first: it is cleared when the checkpoint has it.
+     */
+    OF_CONTROL_FILE("(select greatest(r.ended, (select c.timeline_id from pg_control_checkpoint() c"
+            + " where r.ended is not null))::bigint"
+            + " from (select min_recovery_end_timeline as ended from pg_control_recovery() offset 0) r)"),
+
+    /** The server does not show it. This is Aurora, whose promotions do not replace the storage with the log. */
+    UNKNOWN("1::bigint");
+
+    /** Not in this state, not supported, or no such function: a refusal that all roles get. */
+    private static final List<String> REFUSED = List.of("55000", "0A000", "42883");
+
+    private static final String PRIVILEGE = "42501";
+
+    private final String sql;
+
+    Timeline(String sql) {
+        this.sql = sql;
+    }
+
+    /** An expression. The server must not be in recovery. */
+    String sql() {
+        return sql;
+    }
+
+    /**
+     * The first that this session can use.
+     *
+     * @throws SQLException also if only this role may not ask: its tokens would be lower than those of others
+     */
+    static Timeline of(Connection connection) throws SQLException {
+        SQLException forbidden = null;
+        for (Timeline each : List.of(OF_LOG, OF_CONTROL_FILE)) {
+            try (Statement statement = connection.createStatement()) {
+                statement.executeQuery("select " + each.sql).close();
+                return each;
+            } catch (SQLException e) {
+                if (PRIVILEGE.equals(e.getSQLState())) {
+                    forbidden = e;
+                } else if (!REFUSED.contains(String.valueOf(e.getSQLState()))) {
+                    throw e;
+                }
+            }
+        }
+        if (forbidden != null) {
+            throw forbidden;
+        }
+        return UNKNOWN;
+    }
+}

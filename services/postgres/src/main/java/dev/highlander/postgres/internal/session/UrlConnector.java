@@ -1,0 +1,247 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Lease;
+import dev.highlander.postgres.WakeableSocketFactory;
+import dev.highlander.postgres.internal.url.ClientCertificate;
+import dev.highlander.postgres.internal.url.DataSourceSettings;
+import dev.highlander.postgres.internal.url.DriverSettings;
+import dev.highlander.postgres.internal.url.ParsedUrl;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+import org.postgresql.PGProperty;
+
+/** Makes connections from a URL, or to the database of a data source without taking them from it. */
+public final class UrlConnector implements Connector {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+    private static final int QUESTION_MILLIS = 10_000;
+    /** A property that older drivers do not have, so {@link PGProperty} may lack it. */
+    private static final String CLASS_LOADER_STRATEGY = "classLoaderStrategy";
+
+    /** The attempts that are under way. The driver creates the factory of their sockets, and can give it only a text. */
+    private static final Map<String, UrlConnector> BY_TICKET = new ConcurrentHashMap<>();
+
+    private static final AtomicLong LAST_TICKET = new AtomicLong();
+
+    /** The warnings that are in the log already. */
+    private static final Set<Problem> LOGGED = ConcurrentHashMap.newKeySet();
+
+    private final Supplier<ParsedUrl> source;
+    private volatile ParsedUrl url;
+    private final Properties more;
+    private final String node;
+    /** The last socket of an attempt that is under way. */
+    private volatile @Nullable WakeableSocket socket;
+
+    private volatile boolean cancelled;
+
+    /** A question to a server. */
+    public interface Question<T> {
+        T ask(Link link) throws Exception;
+    }
+
+    public UrlConnector(ParsedUrl url, Properties more, String node) {
+        this(() -> url, more, node);
+    }
+
+    /** {@code source} is asked at once, so that an error is reported early, and again before each connection. */
+    private UrlConnector(Supplier<ParsedUrl> source, Properties more, String node) {
+        this.source = source;
+        this.url = source.get();
+        this.more = more;
+        this.node = node;
+        for (Problem warning : url.warnings()) {
+            if (LOGGED.add(warning)) {
+                LOG.log(System.Logger.Level.WARNING, warning.what() + " " + warning.remedy());
+            }
+        }
+    }
+
+    /** Connects as {@code source} would at that moment. */
+    public static UrlConnector of(DataSource source, Properties more, String node, Lease lease) {
+        Supplier<ParsedUrl> present = () -> {
+            ParsedUrl url = Optional.ofNullable(DataSourceSettings.read(source))
+                    .orElseThrow(() -> DataSourceSettings.unreadable(
+                            source, "it has no getJdbcUrl() or getUrl(), and wraps none that has", null));
+            DriverSettings.refuseContradictions(url, more, lease);
+            return url;
+        };
+        return new UrlConnector(present, more, node);
+    }
+
+    /**
+     * Makes a connection for one question, and closes it. Blocks.
+     *
+     * @param unavailable makes the exception that is thrown if the server can't be asked
+     */
+    public static <T> T ask(
+            ParsedUrl url,
+            String name,
+            Question<T> question,
+            BiFunction<Problem, Exception, RuntimeException> unavailable) {
+        UrlConnector connector = new UrlConnector(url, new Properties(), name);
+        try {
+            Link link = connector.connect(QUESTION_MILLIS);
+            try (Connection connection = link.connection()) {
+                Admission.callServersOwn(connection);
+                return question.ask(link);
+            }
+        } catch (Exception e) {
+            throw unavailable.apply(Problems.behind(e, connector.where()), e);
+        }
+    }
+
+    @Override
+    public Link connect(long timeoutMillis) throws Exception {
+        url = source.get();
+        Properties properties = url.logIn(more);
+        // In whole seconds; the session sets the exact limit as soon as it can.
+        DriverSettings.limit(properties, Duration.ofSeconds(Math.max(1, (timeoutMillis + 999) / 1000)), url.hosts());
+        PGProperty.APPLICATION_NAME.set(properties, DatabaseEncoding.ofSession(node));
+        PGProperty.PREPARE_THRESHOLD.set(properties, 1);
+        setUnlessGiven(properties, PGProperty.TCP_KEEP_ALIVE, "true");
+        if (url.hosts() > 1) {
+            setUnlessGiven(properties, PGProperty.TARGET_SERVER_TYPE, "primary");
+            // The driver remembers standbys and failures for ten seconds. It would pass over a server that is back or
+            // was
+            // promoted meanwhile. With zero it still does so within the same millisecond.
+            setUnlessGiven(properties, PGProperty.HOST_RECHECK_SECONDS, "-1");
+        }
+        if (PGProperty.SOCKET_FACTORY.getOrNull(properties) != null || hasSocksProxy() || !driverFindsOurSockets()) {
+            return new Link(open(properties), Waker.NONE);
+        }
+        String ticket = Long.toString(LAST_TICKET.incrementAndGet());
+        PGProperty.SOCKET_FACTORY.set(properties, WakeableSocketFactory.class.getName());
+        PGProperty.SOCKET_FACTORY_ARG.set(properties, ticket);
+        properties.putIfAbsent(CLASS_LOADER_STRATEGY, "driver-first");
+        BY_TICKET.put(ticket, this);
+        try {
+            Connection connection = open(properties);
+            WakeableSocket last = socket;
+            return new Link(connection, last == null ? Waker.NONE : last);
+        } finally {
+            BY_TICKET.remove(ticket);
+            socket = null;
+        }
+    }
+
+    /** The driver connects by {@code made}, on behalf of whom it was given that ticket. */
+    public static void connectsBy(WakeableSocket made, String ticket) {
+        UrlConnector connector = BY_TICKET.get(ticket);
+        if (connector != null) {
+            connector.socket = made;
+            if (connector.cancelled) {
+                connector.cancel();
+            }
+        }
+    }
+
+    @Override
+    public void cancel() {
+        cancelled = true;
+        WakeableSocket last = socket;
+        try {
+            if (last != null) {
+                last.close();
+            }
+        } catch (IOException e) {
+            // Nobody needs it any more.
+        }
+    }
+
+    /** The driver then leaves it to the proxy to look up the server, and only sockets of the JVM's own kind use a proxy. */
+    private static boolean hasSocksProxy() {
+        return !System.getProperty("socksProxyHost", "").isBlank();
+    }
+
+    /**
+     * The class loader of the driver may not know this one, as in application servers and in the dev mode of Quarkus. Newer
+     * drivers then ask the thread's class loader. Older ones don't, so their sockets can't be woken.
+     */
+    private static boolean driverFindsOurSockets() {
+        if (PGProperty.forName(CLASS_LOADER_STRATEGY) != null) {
+            return true;
+        }
+        Class<?> ours = WakeableSocketFactory.class;
+        try {
+            return Class.forName(ours.getName(), false, Driver.class.getClassLoader()) == ours;
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
+    }
+
+    private static void setUnlessGiven(Properties properties, PGProperty property, String value) {
+        if (property.getOrNull(properties) == null) {
+            property.set(properties, value);
+        }
+    }
+
+    /** Calls the driver itself, because the driver manager would try all others too, and logs. */
+    private Connection open(Properties properties) throws Exception {
+        @Nullable Connection connection;
+        try {
+            connection = new Driver().connect(url.jdbcUrl(), properties);
+        } catch (SQLException e) {
+            Optional<Problem> ofKey =
+                    ClientCertificate.unreadable(e, properties).or(() -> unsentCertificate(e));
+            throw ofKey.isPresent() ? new RefusedException(ofKey.get(), e) : explained(e);
+        }
+        if (connection == null) {
+            throw new RefusedException(Problems.noConnection("The Postgres driver does not take " + url + "."));
+        }
+        return connection;
+    }
+
+    /** Adds why no client certificate was sent, if the server's rules refused the log-in. */
+    private Optional<Problem> unsentCertificate(SQLException e) {
+        if (!"28000".equals(e.getSQLState())) {
+            return Optional.empty();
+        }
+        Problem refusal = Problems.of(e, where());
+        return url.warnings().stream()
+                .filter(warning -> warning.code().equals(ClientCertificate.CODE))
+                .findFirst()
+                .map(unsent -> new Problem(
+                        refusal.code(),
+                        refusal.what() + " " + unsent.what(),
+                        unsent.remedy() + " " + refusal.remedy()));
+    }
+
+    /** Adds the result of the password file if a password was refused or is missing. */
+    private Exception explained(SQLException e) {
+        String state = String.valueOf(e.getSQLState());
+        boolean missing = state.equals("08004")
+                && !String.valueOf(e.getMessage()).contains("SSL")
+                && PGProperty.PASSWORD.getOrNull(url.logIn(more)) == null;
+        Optional<String> account = url.accountOfPassword(more);
+        if (account.isEmpty() || !(missing || state.startsWith("28"))) {
+            return e;
+        }
+        Problem problem = Problems.of(e, where());
+        return new RefusedException(
+                new Problem(problem.code(), problem.what() + " " + account.get(), problem.remedy()), e);
+    }
+
+    @Override
+    public int hosts() {
+        return url.hosts();
+    }
+
+    @Override
+    public String where() {
+        return url.toString();
+    }
+}

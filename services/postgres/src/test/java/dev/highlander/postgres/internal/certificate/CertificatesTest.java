@@ -1,0 +1,439 @@
+package dev.highlander.postgres.internal.certificate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.ListenAddress;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.certificate.Certificates.Action;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Whose death is certain, and whose is not; stepped by hand. */
+class CertificatesTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long LEASE = 10 * SECOND;
+    private static final Announcement A = announced("00112233445566778899aabbccddee0a", "10.0.0.1:7000");
+    /** Another process at the same address. */
+    private static final Announcement B = announced("00112233445566778899aabbccddee0b", "10.0.0.1:7000");
+
+    private static final Announcement ELSEWHERE = announced("00112233445566778899aabbccddee0c", "10.0.0.2:7000");
+
+    private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.9", 40_000);
+
+    private final Certificates certificates = new Certificates(LEASE, () -> new byte[LifelineProof.NONCE]);
+    private long now = SECOND;
+
+    private static Announcement announced(String run, String at) {
+        return new Announcement(RunId.parse(run), ListenAddress.parse(at));
+    }
+
+    private void watch(Announcement... all) {
+        certificates.watch(Set.of(all), now);
+    }
+
+    private <C extends Action> C the(Class<C> kind) {
+        List<Action> actions = certificates.takeActions();
+        assertThat(actions).hasSize(1).first().isInstanceOf(kind);
+        return kind.cast(actions.get(0));
+    }
+
+    private void nothing() {
+        assertThat(certificates.takeActions()).isEmpty();
+    }
+
+    /** Dialled, and challenged. */
+    private Action.Challenge connected() {
+        certificates.connected(the(Action.Dial.class).connection(), HERE, now);
+        return the(Action.Challenge.class);
+    }
+
+    private void answer(Action.Challenge challenge, Announcement by) {
+        certificates.answered(
+                challenge.connection(),
+                LifelineProof.answer(by.run(), LifelineProof.socket(by.at()), HERE, challenge.bytes()),
+                now);
+    }
+
+    /** Dialled, challenged, and answered by whom it is meant for. */
+    private long answered(Announcement by) {
+        watch(by);
+        Action.Challenge challenge = connected();
+        answer(challenge, by);
+        assertThat(the(Action.Answers.class).run()).isEqualTo(by.run());
+        return challenge.connection();
+    }
+
+    /** The connection on which {@code by} answered comes to an orderly end, and is dialled again. */
+    private long hungUpAndDialled(long connection, Announcement by) {
+        certificates.ended(connection, true, now);
+        List<Action> actions = certificates.takeActions();
+        assertThat(actions).hasSize(2).first().isEqualTo(new Action.HungUp(by.run()));
+        assertThat(actions.get(1)).isInstanceOf(Action.Dial.class);
+        return ((Action.Dial) actions.get(1)).connection();
+    }
+
+    /** The same, and it is refused. */
+    private List<Action> refusedAfterItsEnd(long connection, Announcement by) {
+        certificates.refused(hungUpAndDialled(connection, by), now);
+        return certificates.takeActions();
+    }
+
+    @Test
+    void who_answered_and_is_refused_after_the_end_of_its_connection_is_dead() {
+        long connection = answered(A);
+
+        assertThat(refusedAfterItsEnd(connection, A)).containsExactly(new Action.Certified(A.run()));
+        assertThat(certificates.isCertified(A.run())).isTrue();
+        assertThat(certificates.wakeAt()).isEqualTo(Long.MAX_VALUE);
+        watch(A);
+        nothing();
+    }
+
+    @Test
+    void it_is_dialled_at_once_when_its_connection_ends() {
+        certificates.ended(answered(A), false, now);
+
+        assertThat(the(Action.Dial.class).to()).isEqualTo(A.at());
+    }
+
+    @Test
+    void the_end_alone_proves_nothing() {
+        certificates.connected(hungUpAndDialled(answered(A), A), HERE, now);
+
+        answer(the(Action.Challenge.class), A);
+        nothing();
+        assertThat(certificates.isCertified(A.run())).isFalse();
+    }
+
+    @Test
+    void a_timeout_or_a_reset_when_it_is_dialled_proves_nothing_but_a_later_refusal_does() {
+        certificates.failed(hungUpAndDialled(answered(A), A), now);
+        nothing();
+
+        now += LEASE / 5;
+        certificates.at(now);
+        certificates.refused(the(Action.Dial.class).connection(), now);
+        assertThat(certificates.takeActions()).containsExactly(new Action.Certified(A.run()));
+    }
+
+    /** The kernel of a process that dies resets who comes between the end of its connections and that of its listener. */
+    @Test
+    void who_hung_up_and_then_resets_is_dialled_again_soon_and_less_and_less_often() {
+        long dialled = hungUpAndDialled(answered(A), A);
+        long longest = 0;
+        for (int i = 0; i < 20; i++) {
+            certificates.failed(dialled, now);
+            long pause = certificates.wakeAt() - now;
+            assertThat(pause).isBetween(longest, i == 0 ? LEASE / 1000 : LEASE / 5);
+            longest = pause;
+            now += pause;
+            certificates.at(now);
+            dialled = the(Action.Dial.class).connection();
+        }
+        assertThat(longest).isEqualTo(LEASE / 5);
+    }
+
+    @Test
+    void an_address_that_never_answered_proves_nothing() {
+        watch(A);
+        for (int i = 0; i < 3; i++) {
+            certificates.refused(the(Action.Dial.class).connection(), now);
+            nothing();
+            now = certificates.wakeAt();
+            certificates.at(now);
+        }
+        assertThat(certificates.isCertified(A.run())).isFalse();
+    }
+
+    @Test
+    void an_answer_that_is_older_than_a_lease_proves_nothing_counted_from_its_challenge() {
+        watch(A);
+        Action.Challenge challenge = connected();
+        now += SECOND;
+        answer(challenge, A);
+        the(Action.Answers.class);
+        long dialled = hungUpAndDialled(challenge.connection(), A);
+
+        now += LEASE - SECOND + 1;
+        certificates.refused(dialled, now);
+
+        nothing();
+    }
+
+    @Test
+    void up_to_a_lease_it_counts() {
+        watch(A);
+        Action.Challenge challenge = connected();
+        now += SECOND;
+        answer(challenge, A);
+        the(Action.Answers.class);
+        long dialled = hungUpAndDialled(challenge.connection(), A);
+
+        now += LEASE - SECOND;
+        certificates.refused(dialled, now);
+
+        assertThat(the(Action.Certified.class).run()).isEqualTo(A.run());
+    }
+
+    /** A firewall that begins to refuse ends no connection. */
+    @Test
+    void a_refusal_although_the_connection_never_ended_proves_nothing() {
+        long connection = answered(A);
+        certificates.failed(connection, now);
+        now = certificates.wakeAt();
+        certificates.at(now);
+        certificates.refused(the(Action.Dial.class).connection(), now);
+
+        nothing();
+    }
+
+    /** By a firewall that refuses for the living, or by the machine that has the address now. */
+    @Test
+    void a_refusal_after_a_reset_proves_nothing_however_often_it_comes() {
+        certificates.ended(answered(A), false, now);
+        for (int i = 0; i < 5; i++) {
+            certificates.refused(the(Action.Dial.class).connection(), now);
+            nothing();
+            now = certificates.wakeAt();
+            certificates.at(now);
+        }
+        assertThat(certificates.isCertified(A.run())).isFalse();
+    }
+
+    /** Whose connections a kernel closes a moment before its listener. */
+    @Test
+    void who_is_accepted_after_the_end_and_not_answered_dials_again_soon_until_it_is_refused() {
+        long dialled = hungUpAndDialled(answered(A), A);
+        for (int i = 0; i < 3; i++) {
+            certificates.connected(dialled, HERE, now);
+            the(Action.Challenge.class);
+            certificates.ended(dialled, false, now);
+            nothing();
+            assertThat(certificates.wakeAt() - now).isPositive().isLessThanOrEqualTo(LEASE / 1000);
+            now = certificates.wakeAt();
+            certificates.at(now);
+            dialled = the(Action.Dial.class).connection();
+        }
+        certificates.refused(dialled, now);
+        assertThat(certificates.takeActions()).containsExactly(new Action.Certified(A.run()));
+    }
+
+    @Test
+    void an_answer_after_the_end_takes_back_what_the_end_has_shown() {
+        long dialled = hungUpAndDialled(answered(A), A);
+        certificates.connected(dialled, HERE, now);
+        answer(the(Action.Challenge.class), A);
+        certificates.ended(dialled, false, now);
+        certificates.refused(the(Action.Dial.class).connection(), now);
+
+        nothing();
+    }
+
+    /** As it comes through whatever translates addresses, or dials anew in place of the caller. */
+    @Test
+    void an_answer_to_another_caller_proves_nothing() {
+        watch(A);
+        Action.Challenge challenge = connected();
+        InetSocketAddress translated = new InetSocketAddress("10.0.0.8", 40_000);
+        certificates.answered(
+                challenge.connection(),
+                LifelineProof.answer(A.run(), LifelineProof.socket(A.at()), translated, challenge.bytes()),
+                now);
+
+        the(Action.HangUp.class);
+        assertThat(certificates.answering(now)).isZero();
+    }
+
+    @Test
+    void the_end_of_a_connection_on_which_it_did_not_answer_proves_nothing() {
+        long connection = answered(A);
+        certificates.failed(connection, now);
+        now = certificates.wakeAt();
+        certificates.at(now);
+        Action.Challenge challenge = connected();
+        certificates.ended(challenge.connection(), true, now);
+        nothing();
+
+        now = certificates.wakeAt();
+        certificates.at(now);
+        certificates.refused(the(Action.Dial.class).connection(), now);
+        nothing();
+    }
+
+    @Test
+    void the_answer_of_another_proves_nothing_and_takes_away_what_was_proven() {
+        long connection = answered(A);
+        now = certificates.wakeAt();
+        certificates.at(now);
+        answer(the(Action.Challenge.class), B);
+        assertThat(the(Action.HangUp.class).connection()).isEqualTo(connection);
+
+        now = certificates.wakeAt();
+        certificates.at(now);
+        certificates.refused(the(Action.Dial.class).connection(), now);
+        nothing();
+    }
+
+    @Test
+    void the_death_of_another_at_the_same_address_is_not_its_own() {
+        long first = answered(A);
+        assertThat(refusedAfterItsEnd(first, A)).hasSize(1);
+        watch(B);
+        certificates.refused(the(Action.Dial.class).connection(), now);
+
+        nothing();
+        assertThat(certificates.isCertified(B.run())).isFalse();
+    }
+
+    @Test
+    void another_process_at_the_same_address_can_be_certified_in_its_turn() {
+        assertThat(refusedAfterItsEnd(answered(A), A)).hasSize(1);
+
+        assertThat(refusedAfterItsEnd(answered(B), B)).containsExactly(new Action.Certified(B.run()));
+    }
+
+    @Test
+    void an_address_where_one_answers_then_another_then_the_first_again_is_never_used() {
+        answered(A);
+        watch();
+        the(Action.HangUp.class);
+        answered(B);
+        watch();
+        the(Action.HangUp.class);
+        long again = answered(A);
+
+        assertThat(refusedAfterItsEnd(again, A)).isEmpty();
+    }
+
+    @Test
+    void a_run_that_is_announced_at_two_addresses_is_not_asked() {
+        watch(A, new Announcement(A.run(), ELSEWHERE.at()));
+        nothing();
+    }
+
+    @Test
+    void it_is_challenged_five_times_a_lease_and_without_an_answer_for_a_lease_hung_up_and_dialled_again() {
+        long connection = answered(A);
+        now += LEASE / 5;
+        certificates.at(now);
+        the(Action.Challenge.class);
+
+        now += LEASE;
+        certificates.at(now);
+        assertThat(the(Action.HangUp.class).connection()).isEqualTo(connection);
+        now += LEASE / 5;
+        certificates.at(now);
+        the(Action.Dial.class);
+    }
+
+    @Test
+    void a_dial_that_comes_to_nothing_is_given_up_after_a_lease() {
+        watch(A);
+        long dialled = the(Action.Dial.class).connection();
+        now += LEASE;
+        certificates.at(now);
+        assertThat(the(Action.HangUp.class).connection()).isEqualTo(dialled);
+        certificates.refused(dialled, now);
+        nothing();
+    }
+
+    @Test
+    void what_is_told_of_a_connection_that_is_over_counts_for_nothing() {
+        long connection = answered(A);
+        long dialled = hungUpAndDialled(connection, A);
+        certificates.ended(connection, true, now);
+        certificates.refused(connection, now);
+        certificates.answered(connection, new byte[32], now);
+        certificates.connected(connection, HERE, now);
+        nothing();
+
+        certificates.refused(dialled, now);
+        the(Action.Certified.class);
+    }
+
+    @Test
+    void who_is_not_wanted_any_more_is_hung_up() {
+        long connection = answered(A);
+        watch();
+        assertThat(the(Action.HangUp.class).connection()).isEqualTo(connection);
+        assertThat(certificates.wakeAt()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void who_answers_is_counted_for_a_lease_from_its_challenge() {
+        answered(A);
+        assertThat(certificates.answering(now)).isEqualTo(1);
+        assertThat(certificates.answering(now + LEASE)).isEqualTo(1);
+        assertThat(certificates.answering(now + LEASE + 1)).isZero();
+
+        watch(A, ELSEWHERE);
+        assertThat(certificates.answering(now))
+                .as("with one that has not answered")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void nobody_is_asked_more_than_five_times_a_lease_whatever_comes_of_it() {
+        answered(A);
+        assertThat(certificates.wakeAt()).as("after an answer").isEqualTo(now + LEASE / 5);
+
+        watch(ELSEWHERE);
+        certificates.takeActions().stream()
+                .filter(Action.Dial.class::isInstance)
+                .forEach(dial -> certificates.failed(((Action.Dial) dial).connection(), now));
+        assertThat(certificates.wakeAt()).as("after a failure").isEqualTo(now + LEASE / 5);
+
+        turnToTheNextDial();
+        certificates.refused(the(Action.Dial.class).connection(), now);
+        assertThat(certificates.wakeAt()).as("after a refusal").isEqualTo(now + LEASE / 5);
+
+        turnToTheNextDial();
+        Action.Challenge challenge = connected();
+        certificates.answered(challenge.connection(), new byte[32], now);
+        the(Action.HangUp.class);
+        assertThat(certificates.wakeAt()).as("after a wrong answer").isEqualTo(now + LEASE / 5);
+
+        turnToTheNextDial();
+        certificates.ended(connected().connection(), true, now);
+        assertThat(certificates.wakeAt()).as("after an end without an answer").isEqualTo(now + LEASE / 5);
+    }
+
+    private void turnToTheNextDial() {
+        now = certificates.wakeAt();
+        certificates.at(now);
+    }
+
+    @Test
+    void who_has_hung_up_is_dialled_again_after_ever_longer_waits_up_to_a_fifth_of_a_lease() {
+        long dialled = hungUpAndDialled(answered(A), A);
+        long wait = LEASE / 10_000;
+        for (int i = 0; i < 15; i++) {
+            certificates.ended(dialled, false, now);
+            assertThat(certificates.wakeAt()).isEqualTo(now + wait);
+            wait = Math.min(2 * wait, LEASE / 5);
+            turnToTheNextDial();
+            dialled = the(Action.Dial.class).connection();
+        }
+        assertThat(wait).isEqualTo(LEASE / 5);
+    }
+
+    @Test
+    void there_is_one_connection_for_a_process_however_often_it_is_named_and_so_many_at_most() {
+        watch(A);
+        watch(A);
+        the(Action.Dial.class);
+
+        Set<Announcement> many = new HashSet<>();
+        for (int i = 0; i < Certificates.LINES + 10; i++) {
+            many.add(new Announcement(RunId.random(), A.at()));
+        }
+        certificates.watch(many, now);
+        assertThat(certificates.takeActions())
+                .filteredOn(Action.Dial.class::isInstance)
+                .hasSize(Certificates.LINES);
+    }
+}

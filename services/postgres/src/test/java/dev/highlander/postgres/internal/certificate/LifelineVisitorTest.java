@@ -1,0 +1,135 @@
+package dev.highlander.postgres.internal.certificate;
+
+import static dev.highlander.postgres.internal.certificate.LifelineVisitor.Verdict.ANSWER;
+import static dev.highlander.postgres.internal.certificate.LifelineVisitor.Verdict.FOREIGN;
+import static dev.highlander.postgres.internal.certificate.LifelineVisitor.Verdict.MORE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.certificate.LifelineVisitor.Verdict;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** What a connection to a lifeline may send, and how long it may take; stepped by hand. */
+class LifelineVisitorTest {
+    private static final byte[] CHALLENGE =
+            LifelineProof.challenge("0123456789abcdef".getBytes(StandardCharsets.US_ASCII));
+
+    private final LifelineVisitor visitor = new LifelineVisitor(0);
+
+    private Verdict send(byte[] bytes, long now) {
+        Verdict last = MORE;
+        for (byte one : bytes) {
+            last = visitor.next(one, now);
+        }
+        return last;
+    }
+
+    @Test
+    void a_whole_challenge_is_answered_and_another_after_it() {
+        for (int i = 0; i < CHALLENGE.length - 1; i++) {
+            assertThat(visitor.next(CHALLENGE[i], 1)).isEqualTo(MORE);
+        }
+        assertThat(visitor.next(CHALLENGE[CHALLENGE.length - 1], 1)).isEqualTo(ANSWER);
+        assertThat(visitor.challenge()).isEqualTo(CHALLENGE);
+        assertThat(visitor.missing()).isEqualTo(LifelineProof.CHALLENGE);
+        assertThat(send(CHALLENGE, 2)).isEqualTo(ANSWER);
+    }
+
+    @Test
+    void the_first_foreign_byte_is_seen() {
+        byte[] http = "GET / HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII);
+
+        assertThat(visitor.next(http[0], 1)).isEqualTo(FOREIGN);
+    }
+
+    @Test
+    void random_bytes_are_foreign() {
+        Random random = new Random(7);
+        for (int i = 0; i < 10_000; i++) {
+            byte[] bytes = new byte[8];
+            random.nextBytes(bytes);
+            LifelineVisitor each = new LifelineVisitor(0);
+            Verdict last = MORE;
+            for (int at = 0; at < bytes.length && last == MORE; at++) {
+                last = each.next(bytes[at], 1);
+            }
+            assertThat(last).isEqualTo(FOREIGN);
+        }
+    }
+
+    @Test
+    void a_challenge_has_ten_seconds_from_the_connection_or_its_first_byte_not_more_by_trickling() {
+        assertThat(visitor.deadline()).isEqualTo(LifelineVisitor.PATIENCE_NANOS);
+        visitor.next(CHALLENGE[0], 5);
+        visitor.next(CHALLENGE[1], 9);
+
+        assertThat(visitor.deadline()).isEqualTo(5 + LifelineVisitor.PATIENCE_NANOS);
+    }
+
+    @Test
+    void once_it_has_asked_it_may_be_silent_for_longer() {
+        send(CHALLENGE, 3);
+        assertThat(visitor.deadline()).isEqualTo(3 + LifelineVisitor.IDLE_NANOS);
+        visitor.answering(4);
+        assertThat(visitor.deadline()).isEqualTo(4 + LifelineVisitor.PATIENCE_NANOS);
+        visitor.answered(5);
+        assertThat(visitor.deadline()).isEqualTo(5 + LifelineVisitor.IDLE_NANOS);
+    }
+
+    /** An end of a silent connection, and then a firewall that refuses new ones, looked like the death of a living holder. */
+    @Test
+    void between_two_challenges_it_may_be_silent_for_the_longest_lease() {
+        send(CHALLENGE, 0);
+
+        assertThat(visitor.deadline()).isGreaterThan(Lease.of(Lease.MAX).heartbeat());
+    }
+
+    @Test
+    void who_asks_too_often_is_foreign_until_the_next_second() {
+        for (int i = 0; i < LifelineVisitor.CHALLENGES_A_SECOND; i++) {
+            assertThat(send(CHALLENGE, i)).isEqualTo(ANSWER);
+        }
+        assertThat(send(CHALLENGE, 100)).isEqualTo(FOREIGN);
+        assertThat(send(CHALLENGE, 1_000_000_000L)).isEqualTo(ANSWER);
+    }
+
+    @Test
+    void the_answer_depends_on_the_run_the_challenge_and_both_ends_of_the_connection() {
+        RunId run = RunId.parse("00112233445566778899aabbccddeeff");
+        InetSocketAddress at = new InetSocketAddress("10.0.0.5", 7000);
+        InetSocketAddress from = new InetSocketAddress("10.0.0.9", 40_000);
+        byte[] answer = LifelineProof.answer(run, at, from, CHALLENGE);
+        byte[] other = LifelineProof.challenge("0123456789abcdeg".getBytes(StandardCharsets.US_ASCII));
+
+        assertThat(answer).hasSize(LifelineProof.ANSWER).isEqualTo(LifelineProof.answer(run, at, from, CHALLENGE));
+        assertThat(List.of(
+                        LifelineProof.answer(RunId.parse("00112233445566778899aabbccddeefe"), at, from, CHALLENGE),
+                        LifelineProof.answer(run, new InetSocketAddress("10.0.0.6", 7000), from, CHALLENGE),
+                        LifelineProof.answer(run, new InetSocketAddress("10.0.0.5", 7001), from, CHALLENGE),
+                        LifelineProof.answer(run, at, new InetSocketAddress("10.0.0.8", 40_000), CHALLENGE),
+                        LifelineProof.answer(run, at, new InetSocketAddress("10.0.0.9", 40_001), CHALLENGE),
+                        LifelineProof.answer(run, from, at, CHALLENGE),
+                        LifelineProof.answer(run, at, from, other)))
+                .doesNotContain(answer);
+    }
+
+    @Test
+    void a_run_id_is_read_and_written_alike_and_not_shown_whole() {
+        RunId run = RunId.random();
+
+        assertThat(RunId.parse(run.hex())).isEqualTo(run).hasSameHashCodeAs(run);
+        assertThat(RunId.random()).isNotEqualTo(run);
+        assertThat(run.toString()).doesNotContain(run.hex());
+        for (String wrong : new String[] {"", "00", "zz112233445566778899aabbccddeeff"}) {
+            assertThatThrownBy(() -> RunId.parse(wrong))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageStartingWith("A run id has ");
+        }
+    }
+}

@@ -1,0 +1,399 @@
+package dev.highlander.postgres.internal.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.ListenAddress;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.certificate.Certificates;
+import dev.highlander.postgres.internal.certificate.Certificates.Action;
+import dev.highlander.postgres.internal.certificate.LifelineProof;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The real {@link Certificates} in every order of what can happen to what they ask for, so many steps deep: two processes,
+ * the second of which takes the address of the first when that is dead; connections that are made, answered by who lives
+ * there, ended by a death, by their listener, or by somebody between; refused where nobody listens; and time. A run must
+ * never be found dead whose process lives.
+ *
+ * <p>There are two worlds, since two things are trusted and either is to be enough. In one, refusals are forged for the
+ * living, by a firewall or another machine that has the address now, and a listener hangs up only on whom it has not heard
+ * for a lease. In the other nobody forges, and listeners hang up as they like.
+ *
+ * <p>A machine is never copied: a new one goes through the shortest history that led to a state.
+ */
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
+class CertificateExplorationTest {
+    private static final int STEPS = Integer.getInteger("cert.steps", 16);
+    private static final long LEASE = 10;
+    private static final long STEP = LEASE / 5;
+
+    private static final ListenAddress AT = ListenAddress.parse("10.0.0.1:7000");
+    private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.9", 40_000);
+    private static final List<Announcement> RUNS = List.of(
+            new Announcement(RunId.parse("0000000000000000000000000000000a"), AT),
+            new Announcement(RunId.parse("0000000000000000000000000000000b"), AT));
+
+    /** What can happen. */
+    private enum Move {
+        /** A fifth of the lease goes by. */
+        TIME,
+        /** More than a lease goes by, while whoever asks is frozen. */
+        SLEEP,
+        /** What was sent arrives: a dial, a challenge with its answer, or the end that a death has made. */
+        ARRIVES,
+        /** A dial comes to nothing, by a reset or a timeout. */
+        FAILS,
+        /** The process that has the address dies. */
+        DIES,
+        /** The second process takes the address. */
+        TAKES,
+        /** Somebody between resets the connection. */
+        RESET,
+        /** The listener ends the connection. */
+        HANGS_UP,
+        /** From now on nothing reaches the address. */
+        SILENCE,
+        /** From now on somebody else refuses and resets whatever reaches the address. */
+        FORGED,
+        /** Neither any more. */
+        CLEARED,
+        /** The second process is the one to be watched, for the first or for both. */
+        NAMED
+    }
+
+    /** One machine, and the world that it is in. */
+    private static final class World {
+        private final Certificates certificates;
+        private final boolean[] dead = new boolean[2];
+        private int living;
+        private boolean taken;
+        private boolean named;
+        private long now;
+        private final boolean forging;
+        private boolean silent;
+        private boolean forged;
+        private int clearings;
+        private long heardAt;
+        private long connection = -1;
+        private boolean open;
+        private int with = -1;
+        private byte[] challenge;
+        private boolean ending;
+        private String violation;
+        private boolean certified;
+
+        World(SimLifelines.Makers makers, boolean forging) {
+            this.forging = forging;
+            certificates = makers.make(LEASE, () -> new byte[LifelineProof.NONCE]);
+            certificates.watch(Set.of(RUNS.get(0)), now);
+            pump();
+        }
+
+        /** False if that can't happen now. */
+        boolean make(Move move) {
+            switch (move) {
+                case TIME -> {
+                    now += STEP;
+                    certificates.at(now);
+                }
+                case SLEEP -> now += LEASE + STEP;
+                case ARRIVES -> {
+                    if (!arrives()) {
+                        return false;
+                    }
+                }
+                case FAILS -> {
+                    if (connection < 0 || open) {
+                        return false;
+                    }
+                    long failed = connection;
+                    connection = -1;
+                    certificates.failed(failed, now);
+                }
+                case DIES -> {
+                    if (living < 0) {
+                        return false;
+                    }
+                    dead[living] = true;
+                    ending |= open && with == living;
+                    living = -1;
+                }
+                case TAKES -> {
+                    if (living >= 0 || taken) {
+                        return false;
+                    }
+                    taken = true;
+                    living = 1;
+                }
+                case RESET -> {
+                    if (!open) {
+                        return false;
+                    }
+                    end(false);
+                }
+                case HANGS_UP -> {
+                    if (!open || ending || with != living || (forging && now - heardAt <= LEASE)) {
+                        return false;
+                    }
+                    ending = true;
+                }
+                case SILENCE -> {
+                    if (silent) {
+                        return false;
+                    }
+                    silent = true;
+                    forged = false;
+                }
+                case FORGED -> {
+                    if (forged || !forging) {
+                        return false;
+                    }
+                    forged = true;
+                    silent = false;
+                }
+                case CLEARED -> {
+                    if ((!silent && !forged) || clearings == 2) {
+                        return false;
+                    }
+                    clearings++;
+                    silent = false;
+                    forged = false;
+                }
+                case NAMED -> {
+                    if (!taken || named) {
+                        return false;
+                    }
+                    named = true;
+                    certificates.watch(Set.of(RUNS.get(1)), now);
+                }
+            }
+            pump();
+            return true;
+        }
+
+        private boolean arrives() {
+            if (connection < 0 || silent) {
+                return false;
+            }
+            if (!open) {
+                if (forged || living < 0) {
+                    long refused = connection;
+                    connection = -1;
+                    certificates.refused(refused, now);
+                } else {
+                    open = true;
+                    with = living;
+                    heardAt = now;
+                    certificates.connected(connection, HERE, now);
+                }
+                return true;
+            }
+            if (ending) {
+                end(true); // it was on its way before anybody forged anything
+                return true;
+            }
+            if (forged && challenge != null) {
+                end(false);
+                return true;
+            }
+            if (challenge == null || with != living) {
+                return false;
+            }
+            byte[] answer = LifelineProof.answer(RUNS.get(with).run(), LifelineProof.socket(AT), HERE, challenge);
+            challenge = null;
+            heardAt = now;
+            certificates.answered(connection, answer, now);
+            return true;
+        }
+
+        private void end(boolean orderly) {
+            long ended = connection;
+            hungUp();
+            certificates.ended(ended, orderly, now);
+        }
+
+        private void hungUp() {
+            connection = -1;
+            open = false;
+            with = -1;
+            challenge = null;
+            ending = false;
+        }
+
+        private void pump() {
+            for (Action action : certificates.takeActions()) {
+                if (action instanceof Action.Dial dial) {
+                    hungUp();
+                    connection = dial.connection();
+                } else if (action instanceof Action.Challenge asked) {
+                    challenge = asked.bytes();
+                } else if (action instanceof Action.HangUp hangUp && hangUp.connection() == connection) {
+                    hungUp();
+                } else if (action instanceof Action.Certified found) {
+                    certified = true;
+                    for (int i = 0; i < RUNS.size(); i++) {
+                        if (RUNS.get(i).run().equals(found.run()) && !dead[i]) {
+                            violation = "process " + i + " was found dead and lives";
+                        }
+                    }
+                }
+            }
+        }
+
+        /** All that makes a difference from here on. */
+        String image() {
+            StringBuilder image = new StringBuilder();
+            image.append(dead[0]).append(dead[1]).append(living).append(taken).append(named);
+            image.append(silent).append(forged).append(clearings);
+            image.append(open ? Math.min(now - heardAt, LEASE + 1) : -1);
+            image.append(connection >= 0)
+                    .append(open)
+                    .append(with)
+                    .append(challenge != null)
+                    .append(ending);
+            add(image, certificates, Certificates.class);
+            return image.toString();
+        }
+
+        private void add(StringBuilder image, Object of, Class<?> type) {
+            for (Field field : type.getDeclaredFields()) {
+                if (Modifier.isStatic(field.getModifiers()) || field.isSynthetic()) {
+                    continue;
+                }
+                String name = field.getName();
+                if (Set.of("lease", "nonces", "connections", "lastConnection", "actions", "from")
+                        .contains(name)) {
+                    continue; // constants, or known from the rest
+                }
+                try {
+                    field.setAccessible(true);
+                    image.append(name).append('=');
+                    add(image, name, field.get(of));
+                    image.append(' ');
+                } catch (ReflectiveOperationException e) {
+                    throw new LinkageError("A field can't be read.", e);
+                }
+            }
+        }
+
+        private void add(StringBuilder image, String name, Object value) {
+            if (name.equals("again")) {
+                image.append(value);
+            } else if (value instanceof Long time) {
+                image.append(
+                        name.equals("connection")
+                                ? (time == connection)
+                                : Math.max(-LEASE - 1, Math.min(LEASE + 1, time - now)));
+            } else if (value instanceof Map<?, ?> map) {
+                map.forEach((key, each) -> add(image, key.toString(), each));
+            } else if (value instanceof Collection<?> all) {
+                all.stream().map(Object::toString).sorted().forEach(image::append);
+            } else if (value == null || value instanceof byte[]) {
+                image.append(value != null);
+            } else if (value.getClass().getEnclosingClass() == Certificates.class && !(value instanceof Enum)) {
+                add(image, value, value.getClass());
+            } else {
+                image.append(value);
+            }
+        }
+    }
+
+    /** How an exploration went. */
+    private record Outcome(
+            int states, int certified, Map<Move, Integer> moves, List<Move> violated, String violation) {}
+
+    private static World replay(SimLifelines.Makers makers, boolean forging, List<Move> history) {
+        World world = new World(makers, forging);
+        history.forEach(world::make);
+        return world;
+    }
+
+    private static Outcome explore(SimLifelines.Makers makers, boolean forging, int steps) {
+        Set<String> known = new HashSet<>();
+        Map<Move, Integer> moves = new EnumMap<>(Move.class);
+        ArrayDeque<List<Move>> todo = new ArrayDeque<>(List.of(List.of()));
+        int certified = 0;
+        while (!todo.isEmpty()) {
+            List<Move> history = todo.poll();
+            for (Move move : Move.values()) {
+                World world = replay(makers, forging, history);
+                if (!world.make(move)) {
+                    continue;
+                }
+                moves.merge(move, 1, Integer::sum);
+                List<Move> longer = new ArrayList<>(history);
+                longer.add(move);
+                if (world.violation != null) {
+                    return new Outcome(known.size(), certified, moves, longer, world.violation);
+                }
+                certified += world.certified ? 1 : 0;
+                if (longer.size() < steps && known.add(world.image())) {
+                    todo.add(longer);
+                }
+            }
+        }
+        return new Outcome(known.size(), certified, moves, List.of(), null);
+    }
+
+    @Test
+    void nobody_is_ever_found_dead_who_lives() {
+        assertNobodyIsFoundDeadWhoLives(STEPS - 7);
+    }
+
+    @Test
+    @Tag("thorough")
+    void nor_after_more_steps() {
+        assertNobodyIsFoundDeadWhoLives(STEPS);
+    }
+
+    private static void assertNobodyIsFoundDeadWhoLives(int steps) {
+        for (boolean forging : new boolean[] {true, false}) {
+            Outcome outcome = explore(CertificateMutants.REAL.certificates(), forging, steps);
+            System.out.println("Exploration of certificates, " + steps + " steps deep, "
+                    + (forging ? "refusals are forged: " : "listeners hang up: ") + outcome);
+
+            assertThat(outcome.violation()).as("%s", outcome.violated()).isNull();
+            assertThat(outcome.certified()).as("some are found dead").isPositive();
+            Set<Move> moves = EnumSet.allOf(Move.class);
+            moves.removeIf(move -> move == Move.FORGED && !forging);
+            assertThat(outcome.moves().keySet()).isEqualTo(moves);
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @ValueSource(
+            strings = {
+                "takes a refusal at an address that never answered",
+                "takes a refusal where it answered longer ago than a lease",
+                "takes the end of a connection for death",
+                "takes a reset for a refusal",
+                "takes a reset for an orderly end"
+            })
+    void a_mistake_is_found(String mistake) {
+        SimLifelines.Makers makers = CertificateMutants.all().get(mistake).certificates();
+        Outcome forged = explore(makers, true, STEPS);
+        Outcome found = forged.violation() != null ? forged : explore(makers, false, STEPS);
+        System.out.println("Exploration of certificates, who " + mistake + ": " + found);
+
+        assertThat(found.violation()).isNotNull();
+    }
+}

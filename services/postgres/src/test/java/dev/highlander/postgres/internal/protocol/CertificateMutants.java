@@ -1,0 +1,218 @@
+package dev.highlander.postgres.internal.protocol;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.ListenAddress;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.certificate.Certificates;
+import dev.highlander.postgres.internal.protocol.SimLifelines.Flaw;
+import dev.highlander.postgres.internal.protocol.SimLifelines.Listening;
+import dev.highlander.spi.Sent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+
+/** Plausible mistakes about certificates, one part of rule 8 dropped in each. */
+final class CertificateMutants {
+    private CertificateMutants() {}
+
+    static final Listening REAL = new Listening(PostgresProtocol::new, Certificates::new, Flaw.NONE);
+
+    static Map<String, Listening> all() {
+        Map<String, Listening> all = new LinkedHashMap<>();
+        all.put("takes a refusal at an address that never answered", certificates(NeverAnswered::new));
+        all.put("takes a refusal where it answered longer ago than a lease", certificates(LongAgo::new));
+        all.put("takes the end of a connection for death", certificates(EndIsDeath::new));
+        all.put("takes a reset for a refusal", certificates(ResetIsRefusal::new));
+        all.put("takes a reset for an orderly end", certificates(ResetIsEnd::new));
+        all.put(
+                "proves only one end of a connection",
+                new Listening(PostgresProtocol::new, Certificates::new, Flaw.PROOF_OF_ONE_END));
+        all.put(
+                "takes the death of an earlier holder for that of the last",
+                new Listening(AnyHolder::new, Certificates::new, Flaw.NONE));
+        all.put(
+                "says that it runs while it only settles",
+                new Listening(TellsTooEarly::new, Certificates::new, Flaw.NONE));
+        all.put(
+                "takes the death of whoever was at an address for that of who is there now",
+                new Listening(ByAddress::new, Certificates::new, Flaw.NONE));
+        all.put(
+                "closes its listener before its child is down",
+                new Listening(PostgresProtocol::new, Certificates::new, Flaw.CLOSED_BEFORE_THE_CHILD));
+        return all;
+    }
+
+    private static Listening certificates(SimLifelines.Makers makers) {
+        return new Listening(PostgresProtocol::new, makers, Flaw.NONE);
+    }
+
+    private static final class NeverAnswered extends Certificates {
+        NeverAnswered(long lease, Supplier<byte[]> nonces) {
+            super(lease, nonces);
+        }
+
+        @Override
+        public boolean provesOf(Refusal refusal) {
+            return true;
+        }
+    }
+
+    private static final class LongAgo extends Certificates {
+        LongAgo(long lease, Supplier<byte[]> nonces) {
+            super(lease, nonces);
+        }
+
+        @Override
+        public boolean provesOf(Refusal refusal) {
+            return super.provesOf(new Refusal(refusal.answered(), 0, refusal.ended()));
+        }
+    }
+
+    private static final class EndIsDeath extends Certificates {
+        private final List<Action> actions = new ArrayList<>();
+
+        EndIsDeath(long lease, Supplier<byte[]> nonces) {
+            super(lease, nonces);
+        }
+
+        @Override
+        public void ended(long connection, boolean orderly, long now) {
+            super.ended(connection, true, now);
+            List<Action> next = super.takeActions();
+            actions.addAll(next);
+            for (Action one : next) {
+                if (one instanceof Action.Dial dial) {
+                    refused(dial.connection(), now);
+                }
+            }
+        }
+
+        @Override
+        public List<Action> takeActions() {
+            actions.addAll(super.takeActions());
+            List<Action> taken = List.copyOf(actions);
+            actions.clear();
+            return taken;
+        }
+    }
+
+    private static final class ResetIsEnd extends Certificates {
+        ResetIsEnd(long lease, Supplier<byte[]> nonces) {
+            super(lease, nonces);
+        }
+
+        @Override
+        public boolean endsOf(boolean orderly) {
+            return true;
+        }
+    }
+
+    private static final class ResetIsRefusal extends Certificates {
+        ResetIsRefusal(long lease, Supplier<byte[]> nonces) {
+            super(lease, nonces);
+        }
+
+        @Override
+        public void failed(long connection, long now) {
+            refused(connection, now);
+        }
+    }
+
+    /** "Whoever had it is dead." */
+    private static final class AnyHolder extends PostgresProtocol {
+        private final Set<Announcement> ever = new HashSet<>();
+
+        AnyHolder(Lease lease, LockId leaseLock, DoubleSupplier random) {
+            super(lease, leaseLock, random);
+        }
+
+        @Override
+        public Optional<Set<Announcement>> takeRunners() {
+            Optional<Set<Announcement>> names = super.takeRunners();
+            names.ifPresent(ever::addAll);
+            return names.map(now -> new HashSet<>(ever));
+        }
+
+        @Override
+        public void certified(RunId run, long now) {
+            ever.stream().map(Announcement::run).forEach(each -> super.certified(each, now));
+        }
+    }
+
+    /** So its death is taken for that of whoever may still run. */
+    private static final class TellsTooEarly extends PostgresProtocol {
+        private Supplier<Announcement> by;
+        private Request.Run early;
+        private Set<LockId> granted = Set.of();
+
+        TellsTooEarly(Lease lease, LockId leaseLock, DoubleSupplier random) {
+            super(lease, leaseLock, random);
+        }
+
+        @Override
+        public void announcing(Supplier<Announcement> who) {
+            by = who;
+            super.announcing(who);
+        }
+
+        @Override
+        public Request next(long now) {
+            if (!granted.isEmpty()) {
+                early = new Request.Run(
+                        granted.stream()
+                                .map(lock -> new Request.Term(lock, ExploreMessages.NO_TERM))
+                                .toList(),
+                        by.get());
+                granted = Set.of();
+                return early;
+            }
+            return super.next(now);
+        }
+
+        @Override
+        public void reply(Request request, Reply reply, Sent sent, long now) {
+            if (request == early) {
+                return;
+            }
+            super.reply(request, reply, sent, now);
+            if (reply instanceof Reply.Got got) {
+                granted = got.locks();
+            }
+        }
+    }
+
+    /** "Nobody is there any more." */
+    private static final class ByAddress extends PostgresProtocol {
+        private final Map<RunId, ListenAddress> places = new HashMap<>();
+        private final Set<ListenAddress> refused = new HashSet<>();
+
+        ByAddress(Lease lease, LockId leaseLock, DoubleSupplier random) {
+            super(lease, leaseLock, random);
+        }
+
+        @Override
+        public void heard(int sender, String payload, long now) {
+            super.heard(sender, payload, now);
+            if (Message.parse(payload) instanceof Message.Run run && run.by() != null) {
+                places.put(run.by().run(), run.by().at());
+                if (refused.contains(run.by().at())) {
+                    super.certified(run.by().run(), now);
+                }
+            }
+        }
+
+        @Override
+        public void certified(RunId run, long now) {
+            refused.add(places.get(run));
+            super.certified(run, now);
+        }
+    }
+}

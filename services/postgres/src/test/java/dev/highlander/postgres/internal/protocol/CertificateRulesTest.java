@@ -1,0 +1,336 @@
+package dev.highlander.postgres.internal.protocol;
+
+import static dev.highlander.postgres.internal.protocol.HandTurned.BACKEND;
+import static dev.highlander.postgres.internal.protocol.HandTurned.KEY;
+import static dev.highlander.postgres.internal.protocol.HandTurned.LEASE;
+import static dev.highlander.postgres.internal.protocol.HandTurned.MILLI;
+import static dev.highlander.postgres.internal.protocol.HandTurned.OTHER_KEY;
+import static dev.highlander.postgres.internal.protocol.HandTurned.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.lock.Loss;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.ListenAddress;
+import dev.highlander.postgres.RunId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Rule 8 of the specification, as far as it is the protocol's: whose death makes which hold startable. */
+class CertificateRulesTest {
+    private static final Announcement OWN = announced("000000000000000000000000000000aa", "10.0.0.9:7000");
+    private static final Announcement ONE = announced("00000000000000000000000000000001", "10.0.0.1:7000");
+    private static final Announcement TWO = announced("00000000000000000000000000000002", "10.0.0.2:7000");
+
+    private final HandTurned node = new HandTurned();
+
+    private static Announcement announced(String run, String at) {
+        return new Announcement(RunId.parse(run), ListenAddress.parse(at));
+    }
+
+    @BeforeEach
+    void connect() {
+        node.protocol.announcing(() -> OWN);
+        node.connect();
+        node.take(Request.Ask.class);
+        node.answer(new Reply.Checked(true));
+    }
+
+    private void hearRun(int sender, LockId lock, long token, Announcement by) {
+        node.hear(
+                sender,
+                "run " + lock.wire() + " " + token + " " + LEASE.length().toMillis() + " "
+                        + AnnouncementFormat.wire(by));
+    }
+
+    private Notice.Granted granted() {
+        return node.granted(1, KEY);
+    }
+
+    private boolean asksToRun() {
+        return node.next() instanceof Request.Begin;
+    }
+
+    private void assertSettlesInFull(Notice.Granted granted) {
+        assertThat(granted.startNotBefore()).isEqualTo(node.now + LEASE.settle());
+        assertThat(asksToRun()).isFalse();
+    }
+
+    @Test
+    void a_hold_whose_last_run_is_dead_may_start_without_a_settle_after_its_own_mark_and_run() {
+        hearRun(7, KEY, 5, ONE);
+        node.protocol.certified(ONE.run(), node.now);
+        node.protocol.claim(1, KEY);
+        node.got(KEY);
+        assertThat(asksToRun()).as("before its mark").isFalse();
+        node.marked();
+
+        assertThat(node.the(Notice.Granted.class).startNotBefore()).isEqualTo(node.now);
+        node.ran(6);
+        assertThat(node.the(Notice.Startable.class).token()).isEqualTo(6);
+    }
+
+    @Test
+    void a_certificate_that_comes_during_the_settle_ends_it() {
+        hearRun(7, KEY, 5, ONE);
+        granted();
+        assertThat(asksToRun()).isFalse();
+
+        node.protocol.certified(ONE.run(), node.now);
+
+        assertThat(node.protocol.wakeAt()).isLessThanOrEqualTo(node.now);
+        assertThat(asksToRun()).isTrue();
+    }
+
+    @Test
+    void the_death_of_an_earlier_holder_says_nothing() {
+        hearRun(7, KEY, 5, ONE);
+        hearRun(8, KEY, 6, TWO);
+        node.protocol.certified(ONE.run(), node.now);
+
+        assertSettlesInFull(granted());
+        node.protocol.certified(ONE.run(), node.now);
+        assertThat(asksToRun()).isFalse();
+    }
+
+    @Test
+    void the_death_of_who_runs_another_key_says_nothing() {
+        hearRun(7, KEY, 5, ONE);
+        hearRun(8, OTHER_KEY, 6, TWO);
+        node.protocol.certified(TWO.run(), node.now);
+
+        assertSettlesInFull(granted());
+    }
+
+    @Test
+    void a_last_run_that_names_nobody_says_nothing() {
+        hearRun(7, KEY, 5, ONE);
+        node.hearRun(8, KEY, 6);
+        node.protocol.certified(ONE.run(), node.now);
+
+        assertSettlesInFull(granted());
+    }
+
+    @Test
+    void what_was_heard_on_an_earlier_session_is_worth_nothing() {
+        hearRun(7, KEY, 5, ONE);
+        node.protocol.certified(ONE.run(), node.now);
+        node.protocol.disconnected(Loss.DISCONNECTED);
+        node.connect(BACKEND);
+        node.take(Request.Ask.class);
+        node.answer(new Reply.Checked(true));
+
+        assertSettlesInFull(granted());
+    }
+
+    @Test
+    void nobody_was_heard_of() {
+        node.protocol.certified(ONE.run(), node.now);
+        assertSettlesInFull(granted());
+    }
+
+    @Test
+    void a_run_that_is_heard_during_the_settle_takes_the_certificate_away() {
+        hearRun(7, KEY, 5, ONE);
+        granted();
+        hearRun(8, KEY, 6, TWO);
+
+        node.protocol.certified(ONE.run(), node.now);
+        node.protocol.certified(TWO.run(), node.now);
+
+        assertThat(asksToRun()).isFalse();
+    }
+
+    @Test
+    void a_hold_that_was_given_up_is_not_started_by_a_certificate() {
+        hearRun(7, KEY, 5, ONE);
+        Notice.Granted granted = granted();
+        node.protocol.release(granted.hold());
+        node.protocol.certified(ONE.run(), node.now);
+
+        assertThat(node.next()).isInstanceOf(Request.Unlock.class);
+    }
+
+    @Test
+    void what_was_run_by_whoever_hung_up_is_tried_often_for_a_while_and_nothing_else() {
+        hearRun(7, KEY, 5, ONE);
+        hearRun(8, OTHER_KEY, 6, TWO);
+        node.protocol.claim(1, KEY);
+        node.protocol.claim(2, OTHER_KEY);
+        node.got();
+        long hungUpAt = node.now;
+
+        node.protocol.hungUp(ONE.run(), node.now);
+
+        List<Long> tries = new ArrayList<>();
+        for (long end = node.now + LEASE.nanos(); node.now < end; ) {
+            if (node.next() instanceof Request.Try look) {
+                if (look.locks().equals(List.of(KEY))) { // at a poll it is both
+                    tries.add(node.now - hungUpAt);
+                }
+                node.answer(node.gotNothing());
+            } else if (node.next() instanceof Request.Beat) {
+                node.answer(new Reply.Checked(true));
+            } else {
+                node.now = Math.min(end, node.protocol.wakeAt());
+            }
+        }
+        assertThat(tries).startsWith(0L, MILLI, 2 * MILLI + MILLI / 4).hasSizeBetween(20, 40);
+        assertThat(tries.get(tries.size() - 1)).as("the last").isLessThan(6 * SECOND);
+    }
+
+    @Test
+    void what_somebody_runs_again_is_not_tried_often_any_more() {
+        hearRun(7, KEY, 5, ONE);
+        node.protocol.claim(1, KEY);
+        node.got();
+        node.protocol.hungUp(ONE.run(), node.now);
+        node.got();
+
+        hearRun(8, KEY, 6, TWO);
+
+        node.turn(MILLI);
+        assertThat(node.next()).isNull();
+        assertThat(node.protocol.wakeAt()).isGreaterThan(node.now + 100 * MILLI);
+    }
+
+    @Test
+    void who_runs_what_is_wanted_is_named_and_nobody_else() {
+        hearRun(7, KEY, 5, ONE);
+        assertThat(node.protocol.takeRunners()).isEmpty();
+
+        node.protocol.claim(1, KEY);
+        assertThat(node.protocol.takeRunners()).contains(Set.of(ONE));
+        assertThat(node.protocol.takeRunners()).isEmpty();
+
+        hearRun(8, KEY, 6, TWO);
+        assertThat(node.protocol.takeRunners()).contains(Set.of(TWO));
+        hearRun(9, KEY, 7, OWN);
+        assertThat(node.protocol.takeRunners()).as("not this process").contains(Set.of());
+        hearRun(8, KEY, 8, TWO);
+        node.protocol.withdraw(1);
+        assertThat(node.protocol.takeRunners()).contains(Set.of());
+    }
+
+    @Test
+    void run_says_who_could_be_asked_but_not_of_what_may_outlive_its_process() {
+        node.protocol.claim(1, KEY, true);
+        node.protocol.claim(2, OTHER_KEY, false);
+        node.gotAll();
+        node.marked();
+        node.pass(LEASE.settle());
+
+        node.began(5);
+        Request.Run ofKey = new Request.Run(List.of(new Request.Term(KEY, 5)), OWN);
+        assertThat(node.take(Request.Run.class)).isEqualTo(ofKey);
+        node.answer(new Reply.Did(Set.of(KEY)));
+        assertThat(node.take(Request.Run.class))
+                .isEqualTo(new Request.Run(List.of(new Request.Term(OTHER_KEY, 5)), null));
+        node.answer(new Reply.Did(Set.of(OTHER_KEY)));
+
+        node.hear(7, "ask");
+        assertThat(node.take(Request.Run.class)).isEqualTo(ofKey);
+    }
+
+    @Test
+    void who_comes_later_is_told_again_once_for_several_at_a_time() {
+        node.startable(1, KEY, 5);
+        node.hear(7, "ask");
+        node.hear(8, "ask");
+
+        Request.Run tell = node.take(Request.Run.class);
+        node.answer(new Reply.Did(Set.of(KEY)));
+        assertThat(tell.terms()).containsExactly(new Request.Term(KEY, 5));
+        assertThat(node.next()).isNull();
+    }
+
+    @Test
+    void who_comes_later_is_told_of_thousands_in_several_statements() {
+        Set<LockId> running = new LinkedHashSet<>();
+        for (int i = 1; i <= PostgresProtocol.BATCH + 1; i++) {
+            LockId lock = LockId.of(i);
+            running.add(lock);
+            node.hearRun(7, lock, 4);
+            node.hearClean(7, lock, 4);
+            node.granted(i, lock);
+            node.ran(5);
+        }
+        node.hear(8, "ask");
+
+        Set<LockId> told = new LinkedHashSet<>();
+        for (int size : new int[] {PostgresProtocol.BATCH, 1}) {
+            List<LockId> some = node.take(Request.Run.class).terms().stream()
+                    .map(Request.Term::lock)
+                    .toList();
+            assertThat(some).hasSize(size);
+            told.addAll(some);
+            node.answer(new Reply.Did(Set.copyOf(some)));
+        }
+        assertThat(told).isEqualTo(running);
+        assertThat(node.next()).isNull();
+    }
+
+    private boolean tells() {
+        return node.next() instanceof Request.Run;
+    }
+
+    @Test
+    void its_own_question_is_not_answered_nor_one_while_nothing_runs() {
+        node.hear(7, "ask");
+        assertThat(tells()).isFalse();
+        granted();
+        node.hear(7, "ask");
+        assertThat(tells()).isFalse();
+        node.pass(LEASE.settle());
+        node.ran(5);
+        node.hear(BACKEND, "ask");
+        assertThat(tells()).isFalse();
+    }
+
+    @Test
+    void what_is_given_back_is_not_told_again() {
+        Notice.Startable startable = node.startable(1, KEY, 5);
+        node.hear(7, "ask");
+        node.protocol.release(startable.hold());
+
+        assertThat(node.next()).isInstanceOf(Request.Clean.class);
+        node.cleaned();
+        node.got();
+        assertThat(node.next()).isNull();
+    }
+
+    /** As with run: rule 4. */
+    @Test
+    void a_tell_that_says_nothing_means_that_the_lock_is_lost() {
+        node.startable(1, KEY, 5);
+        node.hear(7, "ask");
+        node.take(Request.Run.class);
+        node.answer(new Reply.Did(Set.of()));
+
+        assertThat(node.the(Notice.Lost.class).why()).isEqualTo(Loss.REVOKED);
+    }
+
+    @Test
+    void without_a_listener_nothing_is_asked_nor_said() {
+        HandTurned deaf = HandTurned.connected();
+        assertThat(deaf.protocol.takeRunners()).isEmpty();
+        deaf.startable(1, KEY, 5);
+        deaf.hear(7, "ask");
+        assertThat(deaf.next()).isNull();
+    }
+
+    @Test
+    void messages_are_read_and_written_alike_and_a_wrong_address_is_none() {
+        String run = "run " + KEY.wire() + " 5 10000 ";
+        assertThat(Message.parse(run + AnnouncementFormat.wire(ONE))).isEqualTo(new Message.Run(KEY, 5, 10_000, ONE));
+        for (String wrong : new String[] {
+            "x y", ONE.run().hex() + " db.example:7000", ONE.run().hex()
+        }) {
+            assertThat(Message.parse(run + wrong)).isEqualTo(new Message.Run(KEY, 5, 10_000));
+        }
+        assertThat(Message.parse("ask")).isEqualTo(new Message.Ask());
+    }
+}

@@ -1,0 +1,74 @@
+package dev.highlander.postgres.internal.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The exploration sees: with any one rule dropped it finds two children. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class ExploreMutantsTest {
+    /** The rules of Postgres in {@code proof/spec} that are explored. */
+    private static final List<Integer> RULES =
+            IntStream.rangeClosed(1, 8).boxed().toList();
+
+    static Collection<ExploreMutants.Mutant> oneOfEachRule() {
+        Map<Integer, ExploreMutants.Mutant> first = new TreeMap<>();
+        ExploreMutants.all().forEach(mutant -> first.putIfAbsent(mutant.rule(), mutant));
+        return first.values();
+    }
+
+    static List<ExploreMutants.Mutant> others() {
+        List<ExploreMutants.Mutant> others = new ArrayList<>(ExploreMutants.all());
+        others.removeAll(oneOfEachRule());
+        return others;
+    }
+
+    @ParameterizedTest
+    @MethodSource("oneOfEachRule")
+    void is_found(ExploreMutants.Mutant mutant) {
+        assertFound(mutant);
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @MethodSource("others")
+    void is_found_too(ExploreMutants.Mutant mutant) {
+        assertFound(mutant);
+    }
+
+    private static void assertFound(ExploreMutants.Mutant mutant) {
+        Exploration.Outcome outcome = Exploration.of(mutant.config());
+        System.out.printf(
+                Locale.ROOT,
+                "Exploration, %s: %s, found after %d states, %d moves away (%s), %.1f s%n",
+                mutant,
+                outcome.violation(),
+                outcome.states(),
+                outcome.depth(),
+                mutant.config().account(),
+                outcome.seconds());
+        if (Boolean.getBoolean("explore.show")) {
+            System.out.println(outcome.account());
+        }
+
+        assertThat(outcome.violation()).as(outcome.account()).startsWith("two run");
+        assertThat(outcome.timeline()).anyMatch(line -> line.contains("STARTS its child"));
+    }
+
+    @Test
+    void every_rule_has_its_mutant() {
+        assertThat(oneOfEachRule()).extracting(ExploreMutants.Mutant::rule).containsAll(RULES);
+    }
+}
