@@ -4,15 +4,15 @@ import dev.highlander.spring.internal.locks.JdbcUrls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How Boot connects the application to a database.
+ * A database of the application, with the log-in that Boot uses.
  *
  * @param url a JDBC URL
- * @param user whom to log in as, if that is known
+ * @param user the user name, if it is known
  * @param password the password, if there is one
  */
 public record ApplicationDatabase(
         String url, @Nullable String user, @Nullable String password) {
-    /** The kind alone: neither a host nor a secret. */
+    /** Returns only the kind of database, without host or secret. */
     @Override
     public String toString() {
         String kind = JdbcUrls.kind(url);

@@ -2,9 +2,9 @@ package dev.highlander.spring;
 
 import java.util.List;
 
-/** The databases that Boot itself knows how to reach; implemented for each line of Boot, which keeps that in a class of its own. */
+/** Lists the databases that Boot connects to. Each line of Boot needs its own implementation. */
 @FunctionalInterface
 public interface ApplicationDatabases {
-    /** All of them; one at most, but for test and development services. */
+    /** Returns all databases. There is at most one, unless test or development services add more. */
     List<ApplicationDatabase> all();
 }

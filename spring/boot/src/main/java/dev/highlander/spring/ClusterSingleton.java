@@ -23,16 +23,16 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }
  * }</pre>
  *
- * <p>The bean itself exists on every instance. What runs on one of them depends on where the annotation is:
+ * <p>The bean itself exists on every instance. The place of the annotation decides which code runs on only one:
  *
  * <ul>
- *   <li>On a {@link org.springframework.scheduling.annotation.Scheduled} method: that method, on its schedule. On the class of a
- *       bean with such methods, or on the {@code @Bean} method that makes one: all of them, with one key. Those with an
- *       annotation of their own have a key of their own.
+ *   <li>On a {@link org.springframework.scheduling.annotation.Scheduled} method: that method, on its schedule. On the class of
+ *       a bean with such methods, or on its {@code @Bean} method: all of them, with one key. A method with its own annotation
+ *       has its own key.
  *   <li>On another method: a loop, which runs until it is interrupted and is started again if it returns.
  *   <li>On another bean: a {@link Runnable}, a {@link dev.highlander.supervisor.Task} or a {@link dev.highlander.TermTask} is
  *       such a loop. A {@link org.springframework.context.Lifecycle} is started and stopped; it must not start by itself. A
- *       {@link dev.highlander.supervisor.ChildSpec} runs under this key instead of its id, and as it says itself.
+ *       {@link dev.highlander.supervisor.ChildSpec} runs under this key instead of its id, with its own settings.
  * </ul>
  *
  * <p>Only Spring's scheduler and Highlander run a method on one instance. A direct call of the method, such as one of a test or a
@@ -47,40 +47,40 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Reflective // so that a native image has the methods
 public @interface ClusterSingleton {
     /**
-     * The key: what must be unique among all instances, in all versions of the application that run side by side. As {@link
-     * dev.highlander.lock.Key#parse} reads it; may have {@code ${placeholders}}.
+     * The key. It must be the same on all instances, and in all versions of the application that run side by side. {@link
+     * dev.highlander.lock.Key#parse} reads it. May have {@code ${placeholders}}.
      */
     String value();
 
-    /** When to start it again after it has ended by itself; not for {@code @Scheduled} methods. */
+    /** Whether the singleton is restarted after it has ended by itself. Not for {@code @Scheduled} methods. */
     Restart restart() default Restart.ALWAYS;
 
     /**
-     * How long it may take to stop in an orderly way before it is interrupted again, and called stuck: such as {@code 30s},
-     * {@code 0s} for no time, and five seconds unless given. A run of a {@code @Scheduled} method may finish within that time
-     * before it is interrupted; it has {@code spring.lifecycle.timeout-per-shutdown-phase} unless given. May have {@code
-     * ${placeholders}}.
+     * How long an orderly stop may take, such as {@code 30s} or {@code 0s}. After that, the singleton is interrupted again and
+     * counts as stuck. The default is five seconds. A run of a {@code @Scheduled} method may finish within this time before it
+     * is interrupted; its default is {@code spring.lifecycle.timeout-per-shutdown-phase}. May have {@code ${placeholders}}.
      */
     String grace() default "";
 
     /**
-     * For a method with a {@link dev.highlander.Term}: how long it may be silent, such as {@code 1m}, before it is stopped as
-     * failed; it reports by {@link dev.highlander.Term#progress}. Not watched unless given. May have {@code ${placeholders}}.
+     * How long a method may go without calling {@link dev.highlander.Term#progress}, such as {@code 1m}. After that, it is
+     * stopped as failed. The method needs a {@link dev.highlander.Term} parameter. By default, progress is not watched. May
+     * have {@code ${placeholders}}.
      */
     String expectProgress() default "";
 
     /**
-     * For {@code @Scheduled} methods with a cron expression: whether a run is made up for that was due while no instance held the
-     * key. When a term begins, the latest tick that never began is run once. Needs {@code highlander.postgres.ledger=true}.
+     * Whether a cron schedule makes up for a tick that was due while no instance held the key. When a term begins, the latest
+     * missed tick runs once. Only for {@code @Scheduled} methods. Needs {@code highlander.postgres.ledger=true}.
      */
     boolean catchUp() default false;
 
     /**
-     * The instances that should run it: see {@link dev.highlander.Highlander#preferredNodes}. Each may have {@code ${placeholders}}, and
-     * several names with commas between.
+     * The instances that should run the singleton: see {@link dev.highlander.Highlander#preferredNodes}. Each entry may have
+     * {@code ${placeholders}}, and several names separated by commas.
      */
     String[] preferredNodes() default {};
 
-    /** The instances that should run it only if no other can, written in the same way. */
+    /** The instances that should run the singleton only if no other can. Written like {@link #preferredNodes}. */
     String[] avoidedNodes() default {};
 }

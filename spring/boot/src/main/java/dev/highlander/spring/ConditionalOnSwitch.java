@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Matches unless a property is false. It takes all words that a boolean property takes, such as {@code 0} or {@code off}. For {@code
- * @ConditionalOnProperty}, all of them but {@code false} mean on.
+ * Matches unless a property is false. Accepts every spelling of a boolean property, such as {@code 0} or {@code off}. {@code
+ * @ConditionalOnProperty} would read those two as on.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

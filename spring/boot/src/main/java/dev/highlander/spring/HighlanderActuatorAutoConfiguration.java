@@ -15,7 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/** The endpoint and what the info endpoint tells, where the application has Boot's Actuator. */
+/** Defines Highlander's endpoint and info contributor, if the application has Boot's Actuator. */
 @AutoConfiguration(after = HighlanderAutoConfiguration.class)
 @ConditionalOnClass({Endpoint.class, InfoContributor.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnBean(HighlanderAutoConfiguration.class)

@@ -37,7 +37,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Locks, a {@link Highlander} on them, and the application's singletons. */
+/** Opens the locks, defines a {@link Highlander} on them, and runs the application's singletons. */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
@@ -84,26 +84,26 @@ public class HighlanderAutoConfiguration {
         return databases.stream().flatMap(each -> each.all().stream()).toList();
     }
 
-    /** Static, since it has to be there before all other beans. */
+    /** Static, because a post-processor must exist before all other beans. */
     @Bean
     static UnguardedCallCheck highlanderDetourCheck() {
         return new UnguardedCallCheck();
     }
 
-    /** Static, since it has to be there before all other beans. */
+    /** Static, because a post-processor must exist before all other beans. */
     @Bean
     static RetryGuard highlanderAttempts(ConfigurableListableBeanFactory beans) {
         return new RetryGuard(beans);
     }
 
-    /** Not lazy, even if all other beans are, because nobody asks for this one. */
+    /** Eager even with lazy initialization, because no bean depends on it. */
     @Bean
     @Lazy(false)
     OtherContextCheck highlanderOtherContexts(ConfigurableListableBeanFactory beans) {
         return new OtherContextCheck(beans);
     }
 
-    /** Static, since it has to be there before all data sources. */
+    /** Static, because this post-processor must exist before all data sources. */
     @Bean(TermConnections.BEAN)
     @ConditionalOnClass(name = "dev.highlander.jdbc.datasource.TermDataSource")
     @ConditionalOnSwitch("highlander.abort-connections")
@@ -180,7 +180,7 @@ public class HighlanderAutoConfiguration {
         return new LocksHealth(locks, highlander, watch);
     }
 
-    /** Not lazy, even if all other beans are, because nobody asks for this one. */
+    /** Eager even with lazy initialization, because no bean depends on it. */
     @Bean(SingletonsLifecycle.BEAN)
     @Lazy(false)
     SingletonsLifecycle highlanderSingletons(

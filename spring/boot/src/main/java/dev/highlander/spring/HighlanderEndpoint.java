@@ -34,12 +34,12 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * Who holds what, since when, and why it is not here; and moving it, for those to whom {@code
- * management.endpoint.highlander.access=unrestricted} gives that. By default it can be read only.
+ * Reports which instance holds each key, since when, and why a singleton does not run here. The endpoint is read-only by
+ * default. With {@code management.endpoint.highlander.access=unrestricted} it can also move singletons.
  */
 @Endpoint(id = "highlander", defaultAccess = Access.READ_ONLY)
 public final class HighlanderEndpoint {
-    /** For how many keys the lock service is asked who holds them, in one answer. */
+    /** The most keys whose holders one request looks up. */
     private static final int MOST_QUESTIONS = 50;
 
     private static final long PATIENCE_MILLIS = 2000;
@@ -59,15 +59,15 @@ public final class HighlanderEndpoint {
     /**
      * This instance and its singletons.
      *
-     * @param node its name
-     * @param locks how its lock service is
+     * @param node the name of this instance
+     * @param locks the condition of its lock service
      * @param lease the length of the lease, if there is one
-     * @param singletons all that are open, by key
+     * @param singletons all open singletons, sorted by key
      */
     public record Overview(
             String node, String locks, @Nullable String lease, List<SingletonReport> singletons) {}
 
-    /** All singletons. Asks the lock service who holds those that are not here, up to 50, for two seconds at most. */
+    /** Reports all singletons. Asks the lock service for the holders of up to 50 keys on standby, for at most two seconds. */
     @ReadOperation
     public Overview overview() {
         List<Singleton> all = highlander.singletons().stream()
@@ -84,7 +84,7 @@ public final class HighlanderEndpoint {
                 report(all));
     }
 
-    /** The singletons under a key, of which there is one unless the application wraps a key twice; null if there is none. */
+    /** Reports the singletons with this key: one, unless the application wraps the key twice. Returns null if there is none. */
     @ReadOperation
     public @Nullable List<SingletonReport> singleton(@Selector String key) {
         List<Singleton> found = find(key);
@@ -94,7 +94,7 @@ public final class HighlanderEndpoint {
     /**
      * Stops a singleton if it runs here, and leaves it to other instances for {@code standAside}. Returns at once.
      *
-     * @throws InvalidEndpointRequestException if there is none under the key, or the time is out of range
+     * @throws InvalidEndpointRequestException if no singleton has this key, or the duration is out of range
      */
     @WriteOperation
     public List<SingletonReport> stepDown(@Selector String key, Duration standAside) {
@@ -111,11 +111,11 @@ public final class HighlanderEndpoint {
     }
 
     /**
-     * Asks all instances for something, and waits until they have done it, for at most a minute.
+     * Sends a request to all instances, and waits up to a minute until they have carried it out.
      *
      * @param action as on the command line: {@code step-down}, {@code move}, {@code drain}, {@code undrain}, {@code pause} or {@code resume}
      * @param name the instance for {@code drain} and {@code undrain}, otherwise the key
-     * @param to for {@code move} alone: the instance that is to have the key
+     * @param to the instance that should get the key, only for {@code move}
      * @throws InvalidEndpointRequestException if there is no such action, {@code to} is missing, or {@code name} can't be a key
      */
     @WriteOperation
@@ -162,7 +162,7 @@ public final class HighlanderEndpoint {
                 .toList();
     }
 
-    /** What a URL keeps of a key: no slash at its beginning or its end, and no two in a row. */
+    /** Splits a key as a URL does, which drops leading, trailing and repeated slashes. */
     private static List<String> segments(String key) {
         return Stream.of(key.split("/")).filter(each -> !each.isEmpty()).toList();
     }
@@ -201,14 +201,14 @@ public final class HighlanderEndpoint {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException | TimeoutException e) {
-                // Not known: the report says how the lock service is.
+                // The holder stays unknown. The report shows the condition of the lock service instead.
             }
         });
         askForRest(holders, end);
         return holders;
     }
 
-    /** Some lock services know only the name of a holder. The holder itself tells its token, and since when it has the key. */
+    /** Asks holders for their token and the start of their term, because some lock services know only a holder's name. */
     private void askForRest(Map<Key, Holder> holders, long end) {
         List<Locator> asked = holders.entrySet().stream()
                 .filter(each -> each.getValue().token().isEmpty()

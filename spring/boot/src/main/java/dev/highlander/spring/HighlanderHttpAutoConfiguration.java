@@ -18,7 +18,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** Requests to singletons by their names, where the application has Spring's HTTP clients. */
+/** Lets Spring's HTTP clients call singletons by name, if the application has these clients. */
 @AutoConfiguration(after = HighlanderAutoConfiguration.class)
 @ConditionalOnClass(RestClient.class)
 @ConditionalOnBean(HighlanderAutoConfiguration.class)
@@ -40,8 +40,8 @@ public class HighlanderHttpAutoConfiguration {
     }
 
     /**
-     * Only where instances publish addresses, since an interceptor has its client keep each request's body in memory. Static, since it
-     * has to be there before all clients.
+     * Applies only if instances publish addresses, because a client with an interceptor keeps each request body in memory.
+     * Static, because this post-processor must exist before all clients.
      */
     @Bean
     @ConditionalOnProperty("highlander.address")
@@ -49,7 +49,7 @@ public class HighlanderHttpAutoConfiguration {
         return new SingletonRequestsInstaller(requests);
     }
 
-    /** The same for {@link WebClient}. Apart from the rest, since an application may have no WebFlux. */
+    /** Does the same for {@link WebClient}. A separate class, because WebFlux may be absent. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(WebClient.class)
     static class Reactive {
@@ -60,7 +60,7 @@ public class HighlanderHttpAutoConfiguration {
             return new ReactiveSingletonRequests(highlander, patience(environment));
         }
 
-        /** Static, since it has to be there before all clients. */
+        /** Static, because this post-processor must exist before all clients. */
         @Bean
         @ConditionalOnProperty("highlander.address")
         static ReactiveSingletonRequestsInstaller highlanderReactiveSingletonRequestsInstaller(

@@ -8,7 +8,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 
-/** The leader events of Spring Integration, where the application has it. */
+/** Defines {@link LeaderRoles}, if the application has Spring Integration. */
 @AutoConfiguration(after = HighlanderAutoConfiguration.class)
 @ConditionalOnClass(OnGrantedEvent.class)
 @ConditionalOnBean(HighlanderAutoConfiguration.class)

@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Metrics of the application's singletons, where it has a registry for them. */
+/** Publishes metrics of the application's singletons, if it has a meter registry. */
 @AutoConfiguration(
         after = HighlanderAutoConfiguration.class,
         afterName = {

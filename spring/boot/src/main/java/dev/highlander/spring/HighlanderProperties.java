@@ -10,24 +10,23 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * What can be set under {@code highlander}.
+ * The properties under {@code highlander}.
  *
- * @param enabled Whether anything of Highlander runs.
- * @param locks Where uniqueness comes from: the database of the application, unless given.
- * @param namespace What keeps keys apart from other applications' on the same database; the same on all instances.
- * @param node The name of this instance, at most 63 bytes; host and process id unless given.
- * @param lease For how long after a check a key is trusted to be held; the same on all instances of a namespace. Ten seconds
- *     on Postgres, and in a cluster what its failure detection takes, unless given.
- * @param whenStuck What to do about a child that goes on after its key is lost: halt the JVM before another instance starts
- *     it, or report it; halt unless given, where the locks promise never two.
- * @param standAside For how long an instance leaves a child to others that keeps ending on it.
- * @param phase The lifecycle phase in which singletons are started and stopped: the last to start, the first to stop,
- *     unless given.
- * @param backoff Waits before what has ended is started again.
- * @param postgres The server whose advisory locks are used.
- * @param cluster The instances themselves, as a cluster of peers.
- * @param local Lock files on one machine.
- * @param health When the health endpoint reports trouble.
+ * @param enabled Whether Highlander runs singletons and claims keys.
+ * @param locks Kind of lock service. By default, the application's database.
+ * @param namespace Name that separates the keys from those of other applications. Must be the same on all instances.
+ * @param node Name of this instance, at most 63 bytes. By default, host and process id.
+ * @param lease How long a key is trusted after a check. Must be the same on all instances of a namespace. By default, ten
+ *     seconds on a database, and the time of the failure detection in a cluster.
+ * @param whenStuck Reaction to a child that goes on after its key is lost: halt the JVM before another instance starts the
+ *     child, or report it. By default, halt if the locks promise never two.
+ * @param standAside How long an instance leaves a child to others after the child has ended repeatedly on it.
+ * @param phase Lifecycle phase of the singletons. By default, they start last and stop first.
+ * @param backoff Waits before a child that has ended is restarted.
+ * @param postgres Settings of advisory locks on Postgres.
+ * @param cluster Settings of a peer cluster of the instances.
+ * @param local Settings of lock files on one machine.
+ * @param health Settings of the health indicator.
  */
 @ConfigurationProperties("highlander")
 public record HighlanderProperties(
@@ -45,7 +44,7 @@ public record HighlanderProperties(
         @DefaultValue Local local,
         @DefaultValue Health health) {
 
-    /** Where uniqueness comes from. */
+    /** The kinds of lock service that come with Highlander. */
     public enum LockService {
         /** Session advisory locks of a Postgres server. */
         POSTGRES,
@@ -60,24 +59,24 @@ public record HighlanderProperties(
     /**
      * Waits before restarts.
      *
-     * @param first The wait after a first end, doubled from there.
-     * @param longest The longest wait.
+     * @param first Wait before the first restart. Each further wait is twice as long.
+     * @param longest Longest wait before a restart.
      */
     public record Backoff(
             @DefaultValue("1s") Duration first,
             @DefaultValue("1m") Duration longest) {}
 
     /**
-     * The server whose advisory locks are used; the application's own database unless given.
+     * Settings of advisory locks on Postgres. By default, the locks are in the application's own database.
      *
-     * @param url Its URL, in any of the usual forms of DATABASE_URL.
-     * @param username The role to log in as.
-     * @param password Its password.
+     * @param url URL of the database, in any of the usual forms of DATABASE_URL.
+     * @param username Role to log in as.
+     * @param password Password of the role.
      * @param properties Further properties of the Postgres driver.
-     * @param dataSource The name of the data source bean whose settings are copied, where there are several.
-     * @param ledger Whether a table is kept with a row for each term: instances then start at once where it proves the earlier
-     *     one stopped. All instances of a namespace keep it, or none does.
-     * @param ledgerSchema The schema of that table; where it is found, or the first of the search path, unless given.
+     * @param dataSource Name of the data source bean whose settings are copied, if there are several.
+     * @param ledger Whether to record each term in a table. An instance then starts at once if the table proves that the
+     *     earlier holder stopped. Must be the same on all instances of a namespace.
+     * @param ledgerSchema Schema of the ledger. By default, the schema that already has it, or the first of the search path.
      */
     public record Postgres(
             @Nullable String url,
@@ -88,7 +87,7 @@ public record HighlanderProperties(
             @DefaultValue("false") boolean ledger,
             @Nullable String ledgerSchema) {
 
-        /** Without the password. */
+        /** Leaves out the URL and the password. */
         @Override
         public String toString() {
             return "Postgres[url=" + (url == null ? "none" : "given") + ", dataSource=" + dataSource + "]";
@@ -96,15 +95,16 @@ public record HighlanderProperties(
     }
 
     /**
-     * The instances themselves.
+     * Settings of a peer cluster of the instances.
      *
-     * @param name What the instances of one cluster have in common; the name of the application unless given.
-     * @param peers Where other instances are, as host:port: one of them has to be there whenever an instance starts.
-     * @param bind The address of this instance, as host:port, for others; loopback, for this machine alone, unless given.
-     * @param secret What all instances know and nobody else does, at least 16 characters: needed beyond this machine.
-     * @param insecure Whether the instances talk in the clear, to whoever comes, beyond this machine too.
-     * @param quorum How many instances a grant takes: more than half of the most that there may be. None unless given.
-     * @param detection How fast silent instances are given up; the same on all.
+     * @param name Name of the cluster. By default, the name of the application.
+     * @param peers Addresses of other instances, as host:port. One of them must be running whenever an instance starts.
+     * @param bind Address at which others reach this instance, as host:port. By default, loopback, which serves only this
+     *     machine.
+     * @param secret Secret that the instances share, at least 16 characters. Required beyond this machine.
+     * @param insecure Whether the instances may talk without encryption and authentication beyond this machine.
+     * @param quorum Number of instances that a grant needs: more than half of the most that may ever run. By default, none.
+     * @param detection How soon a silent instance is given up. Must be the same on all instances.
      */
     public record Cluster(
             @Nullable String name,
@@ -115,7 +115,7 @@ public record HighlanderProperties(
             @Nullable Integer quorum,
             @DefaultValue("normal") Detection detection) {
 
-        /** How fast silent instances are given up. */
+        /** How soon a silent instance is given up. */
         public enum Detection {
             /** After two seconds. */
             QUICK,
@@ -125,7 +125,7 @@ public record HighlanderProperties(
             PATIENT
         }
 
-        /** Without the secret. */
+        /** Leaves out the secret. */
         @Override
         public String toString() {
             return "Cluster[name=" + name + ", peers=" + peers + ", bind=" + bind + ", quorum=" + quorum + "]";
@@ -133,16 +133,16 @@ public record HighlanderProperties(
     }
 
     /**
-     * Lock files.
+     * Settings of lock files.
      *
-     * @param directory Where they are; one of this user below the directory for temporary files, unless given.
+     * @param directory Directory of the lock files. By default, this user's own below the directory for temporary files.
      */
     public record Local(@Nullable String directory) {}
 
     /**
-     * What the health endpoint reports.
+     * Settings of the health indicator.
      *
-     * @param disconnectedAfter For how long the lock service may be out of reach before this instance counts as down.
+     * @param disconnectedAfter How long the lock service may be unreachable before this instance counts as down.
      */
     public record Health(@DefaultValue("30s") Duration disconnectedAfter) {}
 }

@@ -23,7 +23,7 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Leadership in the form that Spring Integration gives it, for code that is written for its events.
+ * Publishes Spring Integration's leader events for a key, so that code written for these events keeps working.
  *
  * <pre>{@code
  * @Bean
@@ -32,10 +32,10 @@ import org.springframework.util.ErrorHandler;
  * }
  * }</pre>
  *
- * <p>This takes the place of a {@code LockRegistryLeaderInitiator}. The instance that holds the key {@code reports} publishes an
- * {@link OnGrantedEvent}, and an {@link OnRevokedEvent} before it gives the key up. Another instance is granted the role only when
- * all listeners of that event have returned, so they have to stop what they have started. If a listener of either event fails, all
- * are told of the end.
+ * <p>This class replaces a {@code LockRegistryLeaderInitiator}. The instance that holds the key {@code reports} publishes an
+ * {@link OnGrantedEvent}, and an {@link OnRevokedEvent} before it gives the key up. Another instance is granted the role only
+ * after all listeners of that event have returned, so they must stop the work that they started. If a listener of either event
+ * fails, all listeners still get the {@link OnRevokedEvent}.
  *
  * <p>Spring Integration stops an endpoint that polls without waiting for its last poll, so that poll can still run when another
  * instance is granted the role.
@@ -53,7 +53,7 @@ public final class LeaderRoles {
         this.standAside = standAside;
     }
 
-    /** A singleton that publishes the events of {@code role}, which is its key as well. */
+    /** Returns a singleton that publishes the events of {@code role}. The role is also its key. */
     public ChildSpec role(String role) {
         return highlander.child(role, term -> {
             Leadership leadership = new Leadership(role, term);
@@ -61,7 +61,7 @@ public final class LeaderRoles {
         });
     }
 
-    /** One term of a role: publishes its events, which have it as their context. */
+    /** One term of a role. It publishes the term's events, and is their context. */
     private final class Leadership implements Service<Context>, Context {
         private final String role;
         private final Term term;
@@ -110,9 +110,11 @@ public final class LeaderRoles {
     }
 
     /**
-     * Publishes {@code event}, and returns when all listeners have. The application's own publisher may leave them to an executor.
+     * Publishes {@code event}, and waits for all listeners. The application's own publisher might run them on an executor
+     * instead.
      *
-     * @param failures hears of each listener that fails. Without it, the first failure is thrown, and ends this
+     * @param failures handles the failure of each listener. If it is null, the first failure is thrown and later listeners are
+     *     skipped
      */
     private void tell(AbstractLeaderEvent event, @Nullable ErrorHandler failures) {
         for (ApplicationContext each = context;
@@ -122,7 +124,7 @@ public final class LeaderRoles {
             listeners.setErrorHandler(failures);
             one.getApplicationListeners().forEach(listeners::addApplicationListener);
             Stream.of(one.getBeanFactory().getBeanNamesForType(ApplicationListener.class, true, false))
-                    .forEach(listeners::addApplicationListenerBean); // some may not have been made yet
+                    .forEach(listeners::addApplicationListenerBean); // some listeners may not exist yet
             listeners.multicastEvent(event);
         }
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether this instance is well: its lock service is there, and nothing is stuck. A standby is well. For the health
- * indicators, which are another class in each line of Boot.
+ * Judges the health of this instance: it is up if its lock service is reachable and no child is stuck. A standby is up too. The
+ * health indicators of both lines of Boot use this class.
  */
 public final class LocksHealth {
     private final Locks locks;
@@ -26,14 +26,14 @@ public final class LocksHealth {
     }
 
     /**
-     * How it is now.
+     * The health at one moment.
      *
-     * @param up whether it is well
-     * @param details for people, by name
+     * @param up whether the instance is healthy
+     * @param details readable details, by name
      */
     public record Report(boolean up, Map<String, Object> details) {}
 
-    /** How it is now; from any thread, without I/O. */
+    /** Returns the present health. Does no I/O, and any thread may call it. */
     public Report report() {
         Reachability.Verdict verdict = watch.verdict();
         List<String> stuck = SingletonReports.keys(highlander, state -> state == State.STUCK);

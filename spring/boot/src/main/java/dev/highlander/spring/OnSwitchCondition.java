@@ -6,7 +6,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Reads the property of a {@link ConditionalOnSwitch} as {@link HighlanderProperties} are read. */
+/** Reads the property of a {@link ConditionalOnSwitch} by the same rules as {@link HighlanderProperties}. */
 final class OnSwitchCondition extends SpringBootCondition {
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -17,7 +17,7 @@ import org.springframework.web.reactive.function.client.WebClientResponseExcepti
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Does for a {@code WebClient} what {@link SingletonRequests} does for a {@code RestClient}, without blocking a thread. */
+/** The counterpart of {@link SingletonRequests} for a {@code WebClient}. It blocks no thread. */
 public final class ReactiveSingletonRequests implements ExchangeFilterFunction, AutoCloseable {
     private final SingletonRoutes routes;
     private final Duration patience;
@@ -37,13 +37,13 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
                         new Call(request, next, routes.locator(key), System.nanoTime() + patience.toNanos()).answer());
     }
 
-    /** Ends the search for all singletons that were called. */
+    /** Stops locating the singletons that were called. */
     @Override
     public void close() {
         routes.close();
     }
 
-    /** One request with all its attempts, until {@code end} by {@link System#nanoTime}. */
+    /** One request with all its attempts. {@code end} is its deadline, by {@link System#nanoTime}. */
     private record Call(ClientRequest request, ExchangeFunction next, Locator locator, long end) {
         Mono<ClientResponse> answer() {
             return whereItRuns()
@@ -91,7 +91,7 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
                     left.compareTo(SingletonRoutes.PAUSE) < 0 ? left : SingletonRoutes.PAUSE);
         }
 
-        /** A location that is wanted, or the present one after {@code max}. */
+        /** Emits the first wanted location, or the present one after {@code max}. */
         private Mono<Location> await(Predicate<Location> wanted, Duration max) {
             Location now = locator.location();
             if (wanted.test(now)) {
@@ -110,7 +110,7 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
                         }
                     })
                     .timeout(max, Mono.fromSupplier(locator::location))
-                    .publishOn(Schedulers.parallel()); // not on the thread that tells all listeners
+                    .publishOn(Schedulers.parallel()); // frees the thread that calls all listeners
         }
 
         private boolean hasTime() {

@@ -3,17 +3,17 @@ package dev.highlander.spring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the endpoint tells of one singleton.
+ * The endpoint's report on one singleton.
  *
- * @param key what must be unique
- * @param child the id of what runs
+ * @param key its key
+ * @param child the id of its child
  * @param here whether it runs on this instance
  * @param state its state on this instance
- * @param why in a sentence, why it does not run here, or since when it does
+ * @param why a sentence that says why it does not run here, or since when it does
  * @param token the fencing token of the term on this instance
  * @param since when that term began
- * @param holder who holds the key: this instance or another; null if nobody does, or if that is not known
- * @param last what became of it last on this instance
+ * @param holder the instance that holds the key, which may be this one. Null if the key is free or its holder is unknown
+ * @param last its latest transition on this instance
  */
 public record SingletonReport(
         String key,
@@ -27,11 +27,11 @@ public record SingletonReport(
         @Nullable TransitionReport last) {
 
     /**
-     * Who holds a key.
+     * The holder of a key.
      *
      * @param node the holder's name
-     * @param address from where it is connected, if it is another instance and that is known
-     * @param token of its term, if that is known
+     * @param address the address that the holder connects from, if it is another instance and the address is known
+     * @param token the token of its term, if it is known
      * @param since when its term began, if that is known
      */
     public record HolderReport(
@@ -45,9 +45,9 @@ public record SingletonReport(
      *
      * @param from the state left
      * @param to the state entered
-     * @param reason why
-     * @param at when
-     * @param cause what went wrong, if something did
+     * @param reason the reason for the step
+     * @param at the time of the step
+     * @param cause the failure, if there was one
      */
     public record TransitionReport(
             String from,

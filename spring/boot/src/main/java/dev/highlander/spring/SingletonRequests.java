@@ -17,11 +17,11 @@ import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.support.HttpRequestWrapper;
 
 /**
- * Sends a request to {@code http://mail-relay.singleton/…} to the instance that runs {@code mail-relay}. Other requests go where they
- * say. While no instance runs it, as during a takeover, the request waits.
+ * Sends a request for {@code http://mail-relay.singleton/…} to the instance that runs {@code mail-relay}. Other requests pass
+ * unchanged. While no instance runs the singleton, as during a takeover, the request waits.
  *
- * <p>A request is sent again if it could not be sent, or if the receiver answers with status 421 (Misdirected Request). One that may be
- * repeated by the rules of HTTP, such as a GET, is also sent again if the connection broke.
+ * <p>A request is sent again if it could not be sent, or if the receiver answers with status 421 (Misdirected Request). An
+ * idempotent request, such as a GET, is also sent again if the connection broke.
  *
  * @see ReactiveSingletonRequests
  */
@@ -78,7 +78,7 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
 
     private static void await(Locator locator, Predicate<Location> wanted, long nanos) throws InterruptedIOException {
         try {
-            var unused = locator.await(wanted, Duration.ofNanos(Math.max(0, nanos)));
+            locator.await(wanted, Duration.ofNanos(Math.max(0, nanos)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(
@@ -86,7 +86,7 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
         }
     }
 
-    /** Ends the search for all singletons that were called. */
+    /** Stops locating the singletons that were called. */
     @Override
     public void close() {
         routes.close();

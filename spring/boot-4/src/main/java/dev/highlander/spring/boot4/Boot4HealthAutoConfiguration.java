@@ -10,7 +10,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** Health, in the classes of Spring Boot 4. */
+/** Defines Highlander's health indicator for Spring Boot 4. */
 @AutoConfiguration(after = HighlanderAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(LocksHealth.class)

@@ -1,4 +1,4 @@
-/** What is another class in Spring Boot 4 than in other lines of it. */
+/** Auto-configurations for Spring Boot 4. They use types that each line of Boot keeps in another package. */
 @NullMarked
 package dev.highlander.spring.boot4;
 

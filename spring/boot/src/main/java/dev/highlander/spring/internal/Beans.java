@@ -15,8 +15,8 @@ public final class Beans {
     private Beans() {}
 
     /**
-     * The annotation of a bean as a whole, also of an inner bean or an instance of a test class. If there is a scoped proxy, the
-     * {@code @Bean} method belongs to the bean behind it.
+     * Returns the annotation of a bean as a whole. Works for inner beans and instances of test classes too. With a scoped
+     * proxy, the {@code @Bean} method belongs to the bean behind the proxy.
      */
     public static @Nullable ClusterSingleton annotationOf(
             ConfigurableListableBeanFactory beans, String name, Class<?> type) {

@@ -3,7 +3,7 @@ package dev.highlander.spring.internal;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Tells what is wrong with the configuration, and what to do, in place of a stack trace. */
+/** Reports a mistake in the configuration and its remedy, instead of a stack trace. */
 public class SetupFailureAnalyzer extends AbstractFailureAnalyzer<SetupException> {
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, SetupException cause) {

@@ -9,9 +9,8 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Import;
 
 /**
- * Gives a test's application fake locks in place of those that it is configured for: a bean of the type {@link
- * dev.highlander.testkit.FakeLocks}, which needs no database. By default this test holds all singletons: each key is granted
- * at once, and kept until the test takes it away.
+ * Replaces the locks of a test's application with a bean of the type {@link dev.highlander.testkit.FakeLocks}, which needs no
+ * database. By default, each key is granted at once, and kept until the test takes it away.
  *
  * <pre>{@code
  * @SpringBootTest
@@ -24,8 +23,8 @@ import org.springframework.context.annotation.Import;
  * }
  * }</pre>
  *
- * <p>Time is the real one. Contexts are cached between tests, and so is what was done to the locks of one: add {@code
- * @DirtiesContext} to a test that does not undo it.
+ * <p>The locks use the real clock. Spring caches contexts between tests, and with them the state of their locks. Add {@code
+ * @DirtiesContext} to a test that does not undo its changes.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -33,14 +32,14 @@ import org.springframework.context.annotation.Import;
 @Inherited
 @Import(FakeLocksRegistrar.class)
 public @interface AutoConfigureFakeLocks {
-    /** Which singletons this test holds from the beginning. */
+    /** Selects the keys that the test holds from the start. */
     Holds holds() default Holds.ALL;
 
-    /** Which singletons a test holds. */
+    /** The keys that a test holds from the start. */
     enum Holds {
-        /** All: each key is granted at once. */
+        /** Each key is granted at once. */
         ALL,
-        /** None: each waits until the test calls {@link dev.highlander.testkit.FakeLocks#grant}. */
+        /** Each singleton waits until the test calls {@link dev.highlander.testkit.FakeLocks#grant}. */
         NONE
     }
 }

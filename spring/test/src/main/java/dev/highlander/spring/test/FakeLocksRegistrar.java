@@ -13,7 +13,7 @@ import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Adds the fake locks to the beans of a test; Highlander makes none of its own where there are some. */
+/** Adds the fake locks to the beans of a test. The starter then opens no locks of its own. */
 final class FakeLocksRegistrar implements ImportBeanDefinitionRegistrar {
     static final String BEAN = "fakeLocks";
 
@@ -22,7 +22,7 @@ final class FakeLocksRegistrar implements ImportBeanDefinitionRegistrar {
         MergedAnnotation<AutoConfigureFakeLocks> annotation =
                 test.getAnnotations().get(AutoConfigureFakeLocks.class);
         Holds holds = annotation.getEnum("holds", Holds.class);
-        // By a method rather than a lambda, of which no code could be generated ahead of time.
+        // A factory method, because ahead-of-time processing can't generate code for a lambda.
         RootBeanDefinition definition = new RootBeanDefinition(FakeLocksRegistrar.class);
         definition.setTargetType(FakeLocks.class);
         definition.setFactoryMethodName("locks");
@@ -38,7 +38,7 @@ final class FakeLocksRegistrar implements ImportBeanDefinitionRegistrar {
                 : FakeLocks.withoutLease(Time.system());
     }
 
-    /** Takes away the locks that the application itself defines, before anybody makes them. */
+    /** Removes the application's own beans of locks before they are created. */
     static final class Alone implements BeanDefinitionRegistryPostProcessor {
         @Override
         public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {}

@@ -1,4 +1,4 @@
-/** Tests of Spring Boot applications with singletons, without a lock service. */
+/** Lets tests run the singletons of a Spring Boot application without a lock service. */
 @NullMarked
 package dev.highlander.spring.test;
 

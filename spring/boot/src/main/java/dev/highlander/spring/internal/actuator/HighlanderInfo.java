@@ -8,7 +8,7 @@ import java.util.Map;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 
-/** Which singletons run on this instance, and for which it stands by. */
+/** Tells the info endpoint which singletons run on this instance, and which are on standby. */
 public final class HighlanderInfo implements InfoContributor {
     private final Locks locks;
     private final Highlander highlander;

@@ -13,7 +13,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector.Match;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
-/** The endpoint for keys with slashes, which are several segments of a path. */
+/** Extends the endpoint to keys with slashes, which span several segments of a path. */
 @EndpointWebExtension(endpoint = HighlanderEndpoint.class)
 public final class HighlanderWebExtension {
     private final HighlanderEndpoint endpoint;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Remembers of each singleton what became of it last. */
+/** Remembers the latest transition of each singleton. */
 public final class LastTransitions implements SingletonListener {
     private final Map<Key, Transition> last = new ConcurrentHashMap<>();
 

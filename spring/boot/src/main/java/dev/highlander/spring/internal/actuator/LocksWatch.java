@@ -6,7 +6,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
 
-/** Follows how the lock service is. */
+/** Follows the condition of the lock service. */
 public final class LocksWatch implements AutoCloseable {
     private final Locks locks;
     private final Duration patience;
@@ -16,7 +16,7 @@ public final class LocksWatch implements AutoCloseable {
     public LocksWatch(Locks locks, Duration patience) {
         this.locks = locks;
         this.patience = patience;
-        synchronized (this) { // what is told meanwhile comes after what is read here, and is not overwritten by it
+        synchronized (this) { // the condition read here must not overwrite a newer one from the listener
             this.reachability = Reachability.from(locks.time().nanos());
             this.subscription = locks.listen(this::become);
             become(locks.condition());

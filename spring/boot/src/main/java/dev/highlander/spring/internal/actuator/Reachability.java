@@ -7,22 +7,22 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * For how long a lock service has been out of reach, and why. A refused one is tried again every few seconds, and says
- * between that it connects: it counts as refused until it was reached.
+ * Tracks how long a lock service has been unreachable, and why. After a refusal, it tries again every few seconds and reports
+ * that it is connecting. It still counts as refused until it is reached.
  *
- * @param phase what it did last
- * @param reached whether claims are granted, or will be after its first wait
- * @param refused whether it has been refused since it was reached last
- * @param since when it was last reached, or this began
- * @param problem what was last said to be wrong
+ * @param phase its latest phase
+ * @param reached whether it grants claims, or will after its first wait
+ * @param refused whether there was a refusal since it was last reached
+ * @param since when it was last reached, or when the tracking began
+ * @param problem the latest problem that it reported
  */
 public record Reachability(Phase phase, boolean reached, boolean refused, long since, Optional<Problem> problem) {
     /**
-     * Whether an instance whose lock service is like that is well.
+     * The effect of the lock service's condition on the health of this instance.
      *
-     * @param well whether it is
-     * @param text how the lock service is, in a sentence
-     * @param problem what stands in its way, or what to correct although it is ready
+     * @param well whether the instance is healthy
+     * @param text the condition, in a sentence
+     * @param problem the obstacle, or a warning if the lock service is ready
      */
     public record Verdict(boolean well, String text, Optional<Problem> problem) {}
 

@@ -22,12 +22,12 @@ public final class SingletonReports {
     private SingletonReports() {}
 
     /**
-     * What is known where the report is made.
+     * The facts that a report needs besides the singleton itself.
      *
-     * @param locks how the lock service is
+     * @param locks the condition of the lock service
      * @param node the name of this instance
-     * @param holder who holds the key, if somebody does and it was asked for
-     * @param last what became of the singleton last
+     * @param holder the holder of the key, if it was looked up and there is one
+     * @param last the singleton's latest transition
      */
     public record Facts(
             Reachability.Verdict locks,
@@ -58,7 +58,7 @@ public final class SingletonReports {
                 facts.last.map(SingletonReports::report).orElse(null));
     }
 
-    /** Adds what {@code where} knows, if it is about the same holder. */
+    /** Adds the token and the start of the term from {@code where}, if it names the same holder. */
     public static Holder complete(Holder holder, Location where) {
         return where.node().equals(Optional.of(holder.node()))
                 ? new Holder(
@@ -138,7 +138,7 @@ public final class SingletonReports {
                 transition.cause().map(Object::toString).orElse(null));
     }
 
-    /** The keys of the singletons that are in one of those states, sorted. */
+    /** Returns the sorted keys of the singletons whose state matches {@code states}. */
     public static List<String> keys(Highlander highlander, Predicate<State> states) {
         return highlander.singletons().stream()
                 .filter(singleton -> states.test(singleton.state()))

@@ -7,7 +7,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.util.ClassUtils;
 
-/** For how long a pool may keep a singleton that asks it for a connection, although that is interrupted. */
+/** Tells how long a pool may block an interrupted singleton that asks for a connection. */
 final class PoolWait {
     static final boolean HIKARI =
             ClassUtils.isPresent("com.zaxxer.hikari.HikariDataSource", PoolWait.class.getClassLoader());
@@ -15,20 +15,17 @@ final class PoolWait {
     private PoolWait() {}
 
     /**
-     * Empty if {@code source} is no pool that is known, or if the wait ends with the term.
+     * Returns the longest wait. Empty if {@code source} is not a known pool, or if the wait ends with the term.
      *
-     * @param tied whether {@link TermConnections} or the application gives its connections
+     * @param tied whether the connections are tied to terms, by {@link TermConnections} or by the application
      */
     static Optional<Duration> of(DataSource source, boolean tied) {
         return HIKARI ? Hikari.of(source, tied) : Optional.empty();
     }
 
-    /** Apart, so that nothing of it is loaded where it is absent. */
+    /** A separate class, because HikariCP may be absent. */
     private static final class Hikari {
-        /**
-         * It tries out one idle connection after the other, and looks at the time when each turned out to be dead, but not
-         * for an interrupt.
-         */
+        /** HikariCP validates its idle connections one by one. After each dead one it checks the time, but not the interrupt. */
         static Optional<Duration> of(DataSource source, boolean tied) {
             try {
                 if (!(source instanceof HikariDataSource) && !source.isWrapperFor(HikariDataSource.class)) {
@@ -42,7 +39,7 @@ final class PoolWait {
                 return Optional.of(
                         Duration.ofMillis(Math.addExact(pool.getConnectionTimeout(), pool.getValidationTimeout())));
             } catch (SQLException | RuntimeException | LinkageError e) {
-                return Optional.empty(); // it does not tell
+                return Optional.empty(); // the pool hides its settings
             }
         }
     }

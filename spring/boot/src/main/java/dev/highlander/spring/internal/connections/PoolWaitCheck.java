@@ -18,23 +18,23 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Warns of data sources on which a singleton can wait for longer than it has to stop in. When its key is lost, {@link
- * TermConnections} aborts its connections, and ends its wait for one of a known pool. That leaves subclasses of HikariCP, and
- * data sources without a proxy.
+ * Warns of data sources on which a singleton can wait longer than it has time to stop. When a key is lost, {@link
+ * TermConnections} aborts the singleton's connections, and ends its wait for a known pool. It can't do so for subclasses of
+ * HikariCP, or for data sources without a proxy.
  *
- * @param lease of the locks, 0.3 of which a singleton has to stop in
- * @param halts whether the JVM of a singleton that goes on is halted; otherwise it runs beside its successor
+ * @param lease the lease of the locks. A singleton has 0.3 of it to stop
+ * @param halts whether the JVM is halted if a singleton does not stop. Otherwise the singleton runs beside its successor
  */
 public record PoolWaitCheck(Lease lease, boolean halts) {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
-    /** Empty where a key can't be lost while its process lives. */
+    /** Returns the check. Empty if a key can't be lost while its process lives. */
     public static Optional<PoolWaitCheck> of(Guarantee guarantee, @Nullable WhenStuck given) {
         boolean halts = given == null ? guarantee.neverTwo() : given == WhenStuck.HALT;
         return guarantee.lease().map(lease -> new PoolWaitCheck(lease, halts));
     }
 
-    /** Looks at the data sources that exist, and creates none. */
+    /** Checks the data sources that exist, and creates none. */
     public void warn(ConfigurableListableBeanFactory beans) {
         boolean aborts = beans.containsBean(TermConnections.BEAN);
         for (String name : beans.getBeanNamesForType(DataSource.class, false, false)) {
@@ -69,7 +69,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
         }
     }
 
-    /** The warning for a pool that may keep a thread for {@code wait}, if that is too long. */
+    /** Returns the warning for a pool that may block a thread for {@code wait}, if that is too long. */
     Optional<String> ofPool(String name, Duration wait) {
         Duration most = Duration.ofNanos(lease.stopBudget());
         if (wait.compareTo(most) <= 0) {
@@ -96,13 +96,13 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                 : "If it still waits then, it may run beside its successor.";
     }
 
-    /** Apart, so that the class is not loaded where it is absent. */
+    /** A separate class, because {@link TermDataSource} may be absent. */
     private static final class Tied {
         static boolean is(DataSource source) {
             try {
                 return source.isWrapperFor(TermDataSource.class);
             } catch (SQLException | RuntimeException e) {
-                return true; // it does not tell
+                return true; // unknown, so no warning
             }
         }
     }

@@ -28,8 +28,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Turns each data source of the application into a {@link TermDataSource} for the threads of singletons: when a key is lost, their
- * connections are aborted. All other threads get their connections as they are.
+ * Turns each data source of the application into a {@link TermDataSource} for the threads of singletons. Their connections are
+ * aborted when their key is lost. Other threads get their connections unchanged.
  *
  * <p>The proxy extends the class of the data source, because applications inject that class. It comes before all other wrappers, so
  * that they wrap the proxy.
@@ -45,7 +45,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     /** Spring's wrappers may connect only when a connection is used, so even aborting one could wait for the database. */
     private static final String WRAPPER = "org.springframework.jdbc.datasource.DelegatingDataSource";
 
-    /** Names of data sources that other beans already have, because they need each other. Spring refuses a proxy after that. */
+    /** The data sources that other beans already hold, because of a circular dependency. Spring refuses a proxy for them. */
     private final transient Set<String> handedOut = ConcurrentHashMap.newKeySet();
 
     public TermConnections() {
@@ -136,7 +136,10 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             }
         }
 
-        /** So that others can see whether a data source is tied, through any wrapper. */
+        /**
+         * Answers {@code unwrap} and {@code isWrapperFor}, so that callers can recognize a tied data source through any
+         * wrapper.
+         */
         private static Object itself(MethodInvocation call, Class<?> type) throws ReflectiveOperationException {
             return call.getMethod().getName().equals("unwrap")
                     ? type.getMethod("of", DataSource.class).invoke(null, ((ProxyMethodInvocation) call).getProxy())
@@ -150,7 +153,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                     : TermDataSource.of(rest(call));
         }
 
-        /** A data source that goes on with {@code call}. */
+        /** Returns a data source that proceeds with {@code call}. */
         private static DataSource rest(MethodInvocation call) {
             return (DataSource) Proxy.newProxyInstance(
                     Tie.class.getClassLoader(),
@@ -160,8 +163,8 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     }
 
     /**
-     * Boot's metrics read the pool from a field of the data source, past all methods. The field of a proxy is empty, so it gets the
-     * same pool. Apart, so that nothing of HikariCP is loaded where it is absent.
+     * Copies the pool into the proxy's empty field, because Boot's metrics read that field directly. A separate class, because
+     * HikariCP may be absent.
      */
     private static final class HikariField {
         private static final @Nullable Field POOL = find();

@@ -6,7 +6,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** Adds {@link ReactiveSingletonRequests} to the builders that are beans, and makes none of its beans before a request needs it. */
+/** Adds {@link ReactiveSingletonRequests} to all beans that are builders. That bean is created only when a request needs it. */
 public final class ReactiveSingletonRequestsInstaller implements BeanPostProcessor {
     private final ExchangeFilterFunction filter;
 

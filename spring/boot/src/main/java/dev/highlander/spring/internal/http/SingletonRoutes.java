@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
 
-/** Knows where requests to singletons go, and after which failures they are sent again. The same for all HTTP clients. */
+/** Decides where requests to singletons go, and after which failures they are sent again. All HTTP clients share these rules. */
 public final class SingletonRoutes implements AutoCloseable {
-    /** The pause between two attempts at the same address. A child has as long to publish its own after its start. */
+    /** The pause between two attempts at the same address. A new child gets the same time to publish its address. */
     public static final Duration PAUSE = Duration.ofSeconds(1);
 
     private static final String SUFFIX = ".singleton";
@@ -35,7 +35,7 @@ public final class SingletonRoutes implements AutoCloseable {
         this.highlander = highlander;
     }
 
-    /** The key that a request is for; null if it is for another host. */
+    /** Returns the key that a request is for, or null if it is for an ordinary host. */
     public static @Nullable Key keyOf(URI uri) {
         String authority = uri.getAuthority(); // URI finds no host in a name with an underscore
         if (authority == null) {
@@ -47,19 +47,19 @@ public final class SingletonRoutes implements AutoCloseable {
                 : null;
     }
 
-    /** The path and the query of the request, at the published address. */
+    /** Returns the published address with the path and the query of the request. */
     public static URI target(Location where, URI request) {
         String address = where.address().orElseThrow().toString().replaceFirst("/$", "");
         String path = request.getRawPath() == null ? "" : request.getRawPath();
         return URI.create(address + path + (request.getRawQuery() == null ? "" : "?" + request.getRawQuery()));
     }
 
-    /** Whether a request can be sent there. */
+    /** Whether the singleton runs and has an address. */
     public static boolean isCallable(Location where) {
         return where.isRunning() && where.address().isPresent();
     }
 
-    /** The failure of a request that has no place to go. */
+    /** Returns the failure for a request to a singleton that is not callable. */
     public static ConnectException unreachable(Location where) {
         return new ConnectException(
                 where.isRunning()
@@ -68,7 +68,7 @@ public final class SingletonRoutes implements AutoCloseable {
                         : "No instance is known to run " + where.key() + ": " + where + ".");
     }
 
-    /** Whether the receiver says that the request was meant for another one, so that it has not carried it out. */
+    /** Whether the receiver refused the request as meant for another instance, and so has not carried it out. */
     public static boolean isMisdirected(HttpStatusCode status) {
         return status.value() == MISDIRECTED;
     }
@@ -85,7 +85,7 @@ public final class SingletonRoutes implements AutoCloseable {
                 || failure instanceof UnknownHostException;
     }
 
-    /** Netty's timeouts are no IOExceptions. Their classes may be absent here. */
+    /** Netty's timeouts are not IOExceptions. They are matched by name, because Netty may be absent. */
     private static boolean isOfTheConnection(@Nullable Throwable failure) {
         return failure instanceof IOException
                 || (failure != null && failure.getClass().getName().startsWith("io.netty."));
@@ -95,7 +95,7 @@ public final class SingletonRoutes implements AutoCloseable {
         return locators.computeIfAbsent(key, highlander::locate);
     }
 
-    /** Ends the search for all singletons that were called. */
+    /** Stops locating the singletons that were called. */
     @Override
     public void close() {
         locators.values().forEach(Locator::close);

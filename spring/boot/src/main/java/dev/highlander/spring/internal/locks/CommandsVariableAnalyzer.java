@@ -10,8 +10,9 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Tells what is wrong with a group of settings that has a value itself: variables of the {@code highlander} command look like
- * that here. Comes before Boot's own analysis, which knows no more than that a text is no group.
+ * Explains why a variable of the {@code highlander} command, such as {@code HIGHLANDER_POSTGRES}, fails in an application.
+ * Spring reads it as a value for a whole group of properties. Runs before Boot's own analyzer, which only reports a missing
+ * converter.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class CommandsVariableAnalyzer extends AbstractFailureAnalyzer<BindException> {

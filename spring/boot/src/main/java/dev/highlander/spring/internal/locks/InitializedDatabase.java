@@ -5,16 +5,16 @@ import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * Stands for a database whose own tables exist. Boot makes this bean after Flyway, Liquibase and all scripts. Highlander's tables come
- * later, because Flyway refuses a new database that has tables already.
+ * Marks that the application's own tables exist. Boot creates this bean after Flyway, Liquibase and all scripts. Highlander's
+ * tables must come later, because Flyway refuses a new database that already has tables.
  */
 public final class InitializedDatabase {
     public static final String BEAN = "highlanderInitializedDatabase";
 
-    /** Has Boot initialize the database now, unless the initialization itself needs the locks. */
+    /** Makes Boot initialize the database now, unless the initialization itself needs the locks. */
     public static void await(BeanFactory beans) {
         try {
-            Object unused = beans.getBean(BEAN);
+            beans.getBean(BEAN);
         } catch (BeanCreationException e) {
             if (!e.contains(BeanCurrentlyInCreationException.class)) {
                 throw e;

@@ -23,7 +23,7 @@ public final class JdbcUrls {
                 && !url.startsWith("jdbc:h2:ssl:");
     }
 
-    /** What comes between {@code jdbc:} and the next colon, such as {@code h2}; empty for any other URL. */
+    /** Returns the text between {@code jdbc:} and the next colon, such as {@code h2}. Empty for any other URL. */
     public static String kind(String url) {
         String[] parts = url.split(":", 3);
         return parts.length > 2 && parts[0].equals("jdbc") ? parts[1] : "";

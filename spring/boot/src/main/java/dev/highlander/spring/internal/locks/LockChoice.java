@@ -6,7 +6,7 @@ import dev.highlander.spring.HighlanderProperties.LockService;
 import java.util.List;
 import java.util.Optional;
 
-/** Which locks are to be opened: a decision on what is configured and what there is, without opening anything. */
+/** Chooses the locks from the properties and the application's databases, without opening anything. */
 sealed interface LockChoice {
     /** Lock files. */
     record Local() implements LockChoice {}
@@ -14,18 +14,18 @@ sealed interface LockChoice {
     /** The instances themselves. */
     record Cluster() implements LockChoice {}
 
-    /** A Postgres that is known by its URL. {@code origin} tells people where that is set. */
+    /** A Postgres database that is known by its URL. {@code origin} names the setting in messages. */
     record Postgres(String origin, ApplicationDatabase database) implements LockChoice {}
 
-    /** The database behind that data source bean. */
+    /** The database behind the data source bean {@code name}. */
     record FromDataSource(String name) implements LockChoice {}
 
     /**
-     * What there is.
+     * The application's databases.
      *
      * @param dataSources the names of all data source beans
-     * @param primary the one that is used where none is named, if there is one
-     * @param databases what Boot knows how to reach
+     * @param primary the data source that Spring injects if none is named
+     * @param databases the databases that Boot connects to
      */
     record Facts(List<String> dataSources, Optional<String> primary, List<ApplicationDatabase> databases) {}
 

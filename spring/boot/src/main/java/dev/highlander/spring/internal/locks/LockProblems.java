@@ -5,7 +5,7 @@ import dev.highlander.spring.internal.SetupException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What can be wrong with an application's configuration, each with its remedy. No text holds a password. */
+/** Mistakes in the configuration of the locks, each with its remedy. No text contains a password. */
 public final class LockProblems {
     private static final String OR_LOCAL =
             "Or set highlander.locks=cluster to do without a server, highlander.locks=local if all instances run on this"

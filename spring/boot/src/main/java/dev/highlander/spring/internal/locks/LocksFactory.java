@@ -32,7 +32,7 @@ public final class LocksFactory {
     private static final boolean TABLES = isPresent("dev.highlander.jdbc.JdbcLocks");
     private static final boolean CLUSTER = isPresent("dev.highlander.cluster.ClusterLocks");
 
-    /** Only there while devtools can restart the application. */
+    /** This bean exists only while devtools can restart the application. */
     private static final String DEVTOOLS =
             "org.springframework.boot.devtools.autoconfigure.LocalDevToolsAutoConfiguration";
 
@@ -56,7 +56,7 @@ public final class LocksFactory {
         return ClassUtils.isPresent(type, LocksFactory.class.getClassLoader());
     }
 
-    /** In a test, an application that was not told where to lock starts without a lock service as well. */
+    /** Opens the locks. A test gets temporary ones if it names no lock service and has no suitable database. */
     public Locks open() {
         if (!isTest() || isToldWhere()) {
             return configured();
@@ -92,7 +92,7 @@ public final class LocksFactory {
         return choice instanceof LockChoice.Cluster ? cluster() : local();
     }
 
-    /** Where ticks are recorded while {@code locks} are used, which need not be those of this factory. */
+    /** Returns the record of ticks for {@code locks}, which may be the application's own bean. */
     public Ticks ticks(Locks locks) {
         if (!POSTGRES || !properties.postgres().ledger()) {
             return Ticks.NONE;
@@ -115,7 +115,7 @@ public final class LocksFactory {
         return new LockChoice.Facts(names, usual(names), databases);
     }
 
-    /** The one that Spring gives to who asks for a data source without saying which, as most of the application does. */
+    /** Returns the data source that Spring injects if none is named. */
     private Optional<String> usual(List<String> names) {
         if (names.size() < 2) {
             return names.stream().findFirst();
@@ -151,7 +151,10 @@ public final class LocksFactory {
         }
     }
 
-    /** In tables, unless the application was told otherwise: {@code refusal} is thrown then. */
+    /**
+     * Falls back to tables for a database that is not Postgres. Throws {@code refusal} if the properties or the database rule
+     * them out.
+     */
     private Locks otherThanPostgres(String dataSource, DataSource source, SetupException refusal) {
         ApplicationDatabase database = DataSourceUrl.of(source)
                 .orElseGet(() -> databases.size() == 1 ? databases.get(0) : new ApplicationDatabase("", null, null));
@@ -189,14 +192,14 @@ public final class LocksFactory {
         if (!TABLES) {
             throw LockProblems.missingTables();
         }
-        Object unused = beans.getBean(InitializedDatabase.BEAN);
+        beans.getBean(InitializedDatabase.BEAN);
         Optional<String> schema = Optional.ofNullable(environment.getProperty("highlander.jdbc.schema"))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty());
         return TablesService.open(source, schema, lease().orElse(Lease.DEFAULT), namespace(), node());
     }
 
-    /** By the data source itself, whose log-in may change while the application runs. */
+    /** Hands over the data source itself, because its log-in may change while the application runs. */
     private Locks postgres(String dataSource, DataSource source) {
         PostgresService postgres = postgres();
         try {
@@ -206,7 +209,7 @@ public final class LocksFactory {
         } catch (IllegalArgumentException e) {
             throw LockProblems.notPostgres(dataSource, e);
         }
-        // A wrapper around what Boot made of its own settings, say, for traces.
+        // The bean may wrap Boot's own data source, for example for tracing.
         if (databases.size() == 1 && JdbcUrls.isPostgres(databases.get(0).url())) {
             return postgres("the application", databases.get(0));
         }

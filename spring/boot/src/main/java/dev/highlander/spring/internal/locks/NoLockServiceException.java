@@ -3,7 +3,7 @@ package dev.highlander.spring.internal.locks;
 import dev.highlander.spring.internal.SetupException;
 import org.jspecify.annotations.Nullable;
 
-/** The application has no database that it could lock in. */
+/** The application has no database that can keep its locks. */
 final class NoLockServiceException extends SetupException {
     private static final long serialVersionUID = 1;
 

@@ -19,7 +19,10 @@ import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Locks on Postgres; apart, so that nothing of them is loaded where they are absent. */
+/**
+ * Opens advisory locks with the properties {@code highlander.postgres.*}, and records ticks beside their ledger. A separate
+ * class, because highlander-postgres may be absent.
+ */
 public final class PostgresService {
     private final HighlanderProperties.Postgres settings;
     private final @Nullable String application;
@@ -41,9 +44,9 @@ public final class PostgresService {
     }
 
     /**
-     * Whether {@code source} leads to a Postgres; false if it hides that.
+     * Whether {@code source} leads to Postgres. False if it hides its settings.
      *
-     * @throws IllegalArgumentException if it leads elsewhere
+     * @throws IllegalArgumentException if it leads to another kind of database
      */
     public static boolean isPostgres(DataSource source) {
         return DatabaseUrl.of(source).isPresent();
@@ -62,11 +65,11 @@ public final class PostgresService {
         Properties logIn = new Properties();
         set(logIn, "user", database.user());
         set(logIn, "password", database.password());
-        logIn.keySet().removeAll(url.properties().keySet()); // for the driver, the URL outranks what is beside it
+        logIn.keySet().removeAll(url.properties().keySet()); // the driver prefers the URL's values too
         return logIn;
     }
 
-    /** Ticks beside the ledger, if {@code locks} keep one. */
+    /** Returns the record of ticks. It records nothing unless {@code locks} keep a ledger. */
     Ticks ticks(Locks locks, Callable<Connection> connections) {
         return settings.ledger() && locks instanceof PostgresLocks postgres
                 ? new TickTable(connections, postgres.namespace(), settings.ledgerSchema(), lease)
@@ -74,8 +77,8 @@ public final class PostgresService {
     }
 
     /**
-     * New connections to {@code database}, for what is not done by the session of the locks. Those of a singleton end with its term,
-     * and its thread stops waiting for one then.
+     * Opens connections to {@code database}, apart from the session of the locks. When a singleton's term ends, its connections
+     * are aborted and its wait for a new one ends.
      */
     Callable<Connection> connections(ApplicationDatabase database) {
         DatabaseUrl url = DatabaseUrl.parse(database.url());
@@ -88,7 +91,7 @@ public final class PostgresService {
         return TermDataSource.ofPool(driver)::getConnection;
     }
 
-    /** What is set for Highlander alone goes before what it has from the application. */
+    /** Lets the properties {@code highlander.postgres.*} override the application's settings. */
     private Properties preferred(Properties driver) {
         driver.putAll(settings.properties());
         set(driver, "user", settings.username());

@@ -10,11 +10,11 @@ import dev.highlander.spring.ApplicationDatabase;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** Locks in tables of a SQL database; apart, so that nothing of them is loaded where they are absent. */
+/** Opens locks in the tables of a data source. A separate class, because highlander-jdbc may be absent. */
 final class TablesService {
     private TablesService() {}
 
-    /** HSQLDB can keep them in memory only. */
+    /** Whether the database supports the tables. HSQLDB does so only in memory. */
     static boolean worksOn(ApplicationDatabase server) {
         return JdbcSchema.databases().contains(JdbcUrls.kind(server.url()))
                 && !JdbcUrls.kind(server.url()).equals("hsqldb");

@@ -12,7 +12,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.util.FileSystemUtils;
 
-/** Lock files in a directory of one application context, which is deleted with it. */
+/** Opens lock files in a temporary directory, which is deleted with the application context. */
 final class TemporaryLocks {
     private TemporaryLocks() {}
 
@@ -24,7 +24,7 @@ final class TemporaryLocks {
             throw new UncheckedIOException("The application can't have a directory for its locks.", e);
         }
         if (beans instanceof DefaultSingletonBeanRegistry registry) {
-            // Before the locks themselves are registered, so this comes after they are closed.
+            // Registered before the locks, so Spring deletes the directory after it has closed them.
             registry.registerDisposableBean(directory.toString(), () -> FileSystemUtils.deleteRecursively(directory));
         }
         return LocalLocks.builder()

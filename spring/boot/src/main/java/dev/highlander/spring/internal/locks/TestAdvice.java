@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.Optional;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** Tells a test what helps if its singletons do not run in time. */
+/** Advises a test on how to make its singletons run without a wait. */
 public final class TestAdvice {
-    /** Made by this starter, unless the application or the test has locks of its own. */
+    /** The starter's bean of the locks. It is absent if the application or the test defines its own. */
     private static final String LOCKS = "highlanderLocks";
 
     private TestAdvice() {}
 
-    /** Empty if this is no test, or if its keys are its own. */
+    /** Returns the advice. Empty outside tests, and if the test has its own locks or lock files. */
     public static Optional<String> of(ConfigurableListableBeanFactory beans, Locks locks) {
         if (!beans.containsSingleton(TestContextMark.BEAN)
                 || !beans.containsBeanDefinition(LOCKS)

@@ -10,16 +10,16 @@ import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
-/** A cron schedule that tells each run which tick it is for, and that can go on where an earlier term has ended. */
+/** A cron trigger that tells each run which tick it is for. It can resume where an earlier term ended. */
 final class CronTicks extends CronTrigger {
     private final CronTrigger cron;
     private final @Nullable Instant resumeAt;
     private final Queue<Instant> due = new ConcurrentLinkedQueue<>();
 
-    /** {@code resumeAt} is the latest tick that has begun: if others were due since, the latest of them fires at once. */
+    /** {@code resumeAt} is the latest tick that has begun. If later ticks are overdue, the latest of them fires at once. */
     CronTicks(CronTask task, @Nullable Instant resumeAt) {
         super(task.getExpression());
-        this.cron = (CronTrigger) task.getTrigger(); // which knows the time zone
+        this.cron = (CronTrigger) task.getTrigger(); // the task's trigger knows the time zone
         this.resumeAt = resumeAt;
     }
 
@@ -28,7 +28,7 @@ final class CronTicks extends CronTrigger {
         Instant fired = context.lastScheduledExecution();
         Instant next = fired == null ? first(context) : cron.nextExecution(context);
         if (fired != null) {
-            due.removeIf(tick -> tick.isBefore(fired)); // the scheduler had no thread for it
+            due.removeIf(tick -> tick.isBefore(fired)); // the scheduler had no thread for these ticks
         }
         if (next != null) {
             due.add(next);
@@ -38,14 +38,14 @@ final class CronTicks extends CronTrigger {
 
     private @Nullable Instant first(TriggerContext context) {
         Instant now = context.getClock().instant();
-        if (resumeAt == null || resumeAt.isAfter(now)) { // by another instance's clock
+        if (resumeAt == null || resumeAt.isAfter(now)) { // another instance's clock may be ahead
             return cron.nextExecution(context);
         }
         Instant latest = after(resumeAt);
         if (latest == null || latest.isAfter(now)) {
             return latest;
         }
-        // Halves the time in which a later tick can be, since there may be millions of them. Ticks are whole seconds.
+        // A binary search for the latest overdue tick, because there may be millions. Ticks are whole seconds.
         Instant until = now;
         while (!latest.plusSeconds(1).isAfter(until)) {
             Instant middle = latest.plus(Duration.between(latest, until).dividedBy(2));
@@ -63,7 +63,7 @@ final class CronTicks extends CronTrigger {
         return cron.nextExecution(new SimpleTriggerContext(tick, tick, tick));
     }
 
-    /** The tick that a run which begins now is for. */
+    /** Removes and returns the tick of the run that begins now. */
     @Nullable
     Instant take() {
         return due.poll();

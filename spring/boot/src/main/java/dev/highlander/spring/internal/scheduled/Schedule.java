@@ -17,9 +17,9 @@ import org.springframework.util.StringValueResolver;
 /**
  * The {@code @Scheduled} methods of a bean that share a key. Each term of the key begins their schedules anew.
  *
- * @param processor knows the application's scheduler
- * @param methods those with the annotations, and the same as the bean has them. They differ if it is a proxy of interfaces
- * @param ticks where ticks of cron schedules are recorded
+ * @param processor the post-processor that knows the application's scheduler
+ * @param methods maps each annotated method to the one to call on the bean. The two differ if the bean is a proxy of interfaces
+ * @param ticks the record of the ticks of cron schedules
  * @param catchUp whether the latest tick that never began is run when a term begins
  */
 public record Schedule(
@@ -31,13 +31,13 @@ public record Schedule(
         boolean catchUp)
         implements TermStart {
 
-    /** Those that Spring goes by. */
+    /** Returns the annotations by which Spring would schedule {@code method}. */
     public static Set<Scheduled> annotations(Method method) {
         return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
     }
 
     /**
-     * Whether there is anything to run. A cron expression can be switched off by a dash, for instance on some instances only.
+     * Whether any schedule is on. A dash switches a cron expression off, perhaps on some instances only.
      *
      * @throws IllegalStateException if Spring would refuse an annotation
      */
@@ -49,7 +49,7 @@ public record Schedule(
         return !check.getScheduledTasks().isEmpty();
     }
 
-    /** Has no scheduler, so it schedules nothing. */
+    /** Parses the annotations as Spring does. It has no scheduler, so nothing runs. */
     private static final class Check extends ScheduledAnnotationBeanPostProcessor {
         @Override
         protected void processScheduled(Scheduled schedule, Method method, Object bean) {

@@ -19,8 +19,8 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /**
- * Spring's processor of {@code @Scheduled}, which leaves out the methods of singletons. Their schedules live for one term of
- * their key, as a {@link ScheduledTerm}, on the scheduler that this processor uses.
+ * Spring's processor of {@code @Scheduled}, changed to skip the methods of singletons. A {@link ScheduledTerm} schedules those
+ * methods for one term, on this processor's scheduler.
  */
 public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcessor {
     private final ScheduledTaskRegistrar registrar;
@@ -68,7 +68,7 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
         }
     }
 
-    /** Where the application's schedules run, and are observed, once that is known. */
+    /** Waits until Spring has chosen the scheduler. Returns the registrar that has the scheduler and the observation registry. */
     ScheduledTaskRegistrar awaitRegistrar() throws InterruptedException {
         configured.await();
         return registrar;
@@ -82,7 +82,7 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
         terms.remove(term);
     }
 
-    /** Those of singletons too, while their keys are held here. */
+    /** Includes the tasks of singletons while this instance holds their keys. */
     @Override
     public Set<ScheduledTask> getScheduledTasks() {
         Set<ScheduledTask> all = new LinkedHashSet<>(super.getScheduledTasks());

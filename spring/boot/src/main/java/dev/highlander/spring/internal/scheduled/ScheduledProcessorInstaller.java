@@ -8,7 +8,7 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 
-/** Puts a {@link ScheduledProcessor} in the place of the processor that {@code @EnableScheduling} has defined. */
+/** Replaces the processor that {@code @EnableScheduling} has defined with a {@link ScheduledProcessor}. */
 public final class ScheduledProcessorInstaller implements BeanFactoryPostProcessor {
     public static final String BEAN = "highlanderScheduledProcessorInstaller";
 
@@ -18,7 +18,7 @@ public final class ScheduledProcessorInstaller implements BeanFactoryPostProcess
             return;
         }
         for (String name : beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false)) {
-            // A subclass, such as one that was put here ahead of time, stays.
+            // A subclass stays. It may be Highlander's own, installed by ahead-of-time processing.
             if (registry.containsBeanDefinition(name)
                     && beans.getType(name, false) == ScheduledAnnotationBeanPostProcessor.class) {
                 BeanDefinition springs = registry.getBeanDefinition(name);

@@ -46,7 +46,7 @@ public final class ScheduledRun implements SchedulingAwareRunnable {
         this.observations = observations;
     }
 
-    /** The trigger for this run in place of that of {@code task}. */
+    /** Returns the trigger that replaces the one of {@code task} for this run. */
     CronTicks on(CronTask task, String zone) {
         id = (method.getName() + "() " + task.getExpression() + " " + zone).strip();
         Optional<Instant> begun;
@@ -60,7 +60,7 @@ public final class ScheduledRun implements SchedulingAwareRunnable {
         return ticks;
     }
 
-    /** Whether the caller is called by such a run. */
+    /** Whether the current thread is inside a scheduled run of a singleton. */
     public static boolean isOnThisThread() {
         return RUNS.get();
     }
@@ -109,7 +109,7 @@ public final class ScheduledRun implements SchedulingAwareRunnable {
         return false;
     }
 
-    /** As Spring's own runs are. */
+    /** Calls the method inside an observation, as Spring does for its own runs. */
     private void observe() {
         ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(schedule.bean(), method);
         ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
@@ -137,7 +137,7 @@ public final class ScheduledRun implements SchedulingAwareRunnable {
         return scheduler;
     }
 
-    /** As Spring's own runs are named by the actuator. */
+    /** Returns the name that the Actuator shows, in the form of Spring's own runs. */
     @Override
     public String toString() {
         return method.getDeclaringClass().getName() + "." + method.getName();

@@ -20,8 +20,8 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /**
- * The schedules of a singleton for one term, on the application's scheduler. Once it is asked to end, no run begins, and it has
- * ended when the last one has. An orderly stop lets runs finish for as long as its grace lasts; a loss interrupts them at once.
+ * Runs the schedules of a singleton for one term, on the application's scheduler. After a stop, no run begins, and this child
+ * ends with its last run. An orderly stop lets runs finish within the grace. A lost key interrupts them at once.
  */
 final class ScheduledTerm extends ScheduledAnnotationBeanPostProcessor implements Child {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
@@ -54,7 +54,7 @@ final class ScheduledTerm extends ScheduledAnnotationBeanPostProcessor implement
         });
     }
 
-    /** Has cron schedules tell their runs which tick they are for. */
+    /** Gives each cron schedule a trigger that tells its runs which tick they are for. */
     private static final class Registrar extends ScheduledTaskRegistrar {
         private String zone = "";
         private @Nullable ScheduledRun latest; // Spring makes a run right before it registers it
@@ -76,19 +76,19 @@ final class ScheduledTerm extends ScheduledAnnotationBeanPostProcessor implement
         return run;
     }
 
-    /** Begins all schedules where those of the application run. */
+    /** Starts all schedules on the application's scheduler. */
     void begin(ScheduledTaskRegistrar application) {
         registrar.setScheduler(application.getScheduler());
         registrar.setObservationRegistry(application.getObservationRegistry());
         schedule.processor().began(this);
         try {
             registrar.afterPropertiesSet();
-        } catch (RuntimeException e) { // some may have begun
+        } catch (RuntimeException e) { // some schedules may have started
             end(Exit.failed(e));
         }
     }
 
-    /** Whether {@code method} may run now, on this thread. It never runs twice at once, on whatever scheduler. */
+    /** Whether {@code method} may run now on this thread. A method never runs twice at once, on any scheduler. */
     boolean enter(Method method) {
         synchronized (running) {
             if (exit != null || running.containsValue(method)) {
@@ -103,7 +103,7 @@ final class ScheduledTerm extends ScheduledAnnotationBeanPostProcessor implement
         synchronized (running) {
             running.remove(Thread.currentThread());
             if (interrupted.remove(Thread.currentThread())) {
-                boolean unused = Thread.interrupted(); // the thread is the scheduler's
+                Thread.interrupted(); // clears the interrupt, because the scheduler reuses the thread
             }
         }
         endIfIdle();
@@ -119,7 +119,7 @@ final class ScheduledTerm extends ScheduledAnnotationBeanPostProcessor implement
         synchronized (running) {
             exit = exit == null ? how : exit;
         }
-        destroy(); // cancels what has not begun
+        destroy(); // cancels the runs that have not begun
         endIfIdle();
     }
 
@@ -150,7 +150,7 @@ final class ScheduledTerm extends ScheduledAnnotationBeanPostProcessor implement
         }
     }
 
-    /** The second time there is less time than there was. */
+    /** A second call means that the deadline has come closer, so it interrupts the runs. */
     @Override
     public void stop(StopReason why, long killBy) {
         boolean hurry = isEnding();

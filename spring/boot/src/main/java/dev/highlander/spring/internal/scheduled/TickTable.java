@@ -17,8 +17,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ticks in a table of the Postgres that the ledger is in, with one row for each cron schedule. The row has the token of the
- * latest term, so no tick can begin under an earlier one, whatever that node believes.
+ * Records ticks in a table beside the ledger, with one row for each cron schedule. The row has the token of the latest term. So
+ * no tick can begin under an earlier term, whatever its node believes.
  */
 public final class TickTable implements Ticks {
     static final String COLUMNS = " (namespace text, key text, schedule text, tick timestamptz not null,"
@@ -73,8 +73,8 @@ public final class TickTable implements Ticks {
     }
 
     /**
-     * Ticks that were due before now count as begun too: of several that were missed, only one is made up for. A tick that is an
-     * hour ahead of the server's clock is one of a wrong clock, which is not to keep others from running.
+     * Also counts all ticks before now as begun, so that only one of several missed ticks runs. Ignores a recorded tick that is
+     * an hour ahead of the server's clock: a wrong clock must not keep other instances from running.
      */
     @Override
     public boolean begin(String schedule, Term term, Instant tick) throws Exception {
@@ -95,14 +95,17 @@ public final class TickTable implements Ticks {
         });
     }
 
-    /** Skips the result of the limit. */
+    /** Executes the statement, and skips the result of {@link #limit}. */
     private static PreparedStatement execute(PreparedStatement statement) throws SQLException {
         statement.execute();
         statement.getMoreResults();
         return statement;
     }
 
-    /** Each statement commits by itself. A node that was cut off before a separate commit would keep the row from its successor. */
+    /**
+     * Runs {@code work} with auto-commit. A node that was cut off before a separate commit would keep the row locked against
+     * its successor.
+     */
     private <T> T with(Work<T> work) throws Exception {
         try (Connection connection = connections.call()) {
             boolean before = connection.getAutoCommit();
@@ -127,7 +130,10 @@ public final class TickTable implements Ticks {
         }
     }
 
-    /** A node creates the table beside the ledger. A table on the search path comes first, because earlier versions use it. */
+    /**
+     * Finds or creates the table. A node creates it beside the ledger, but one on the search path wins, because earlier
+     * versions use it.
+     */
     private synchronized String table(Connection connection) throws SQLException {
         if (found == null) {
             String table = schema == null ? NAME : in(schema);
@@ -144,7 +150,7 @@ public final class TickTable implements Ticks {
         return found;
     }
 
-    /** The last resort, for an application that may create tables elsewhere than the role of its locks. */
+    /** Creates the table as a last resort. The application's role may have rights that the role of its locks lacks. */
     private void create(Connection connection, String table) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(limit + "create table " + table + COLUMNS);

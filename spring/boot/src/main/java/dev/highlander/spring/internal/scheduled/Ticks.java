@@ -4,9 +4,9 @@ import dev.highlander.Term;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Which ticks of cron schedules have begun, on whichever instance. */
+/** Records which ticks of cron schedules have begun, on any instance. */
 public interface Ticks {
-    /** Where nothing is recorded. */
+    /** Records nothing, and lets every tick begin. */
     Ticks NONE = new Ticks() {
         @Override
         public Optional<Instant> begunUntil(String method, Term term) {
@@ -20,11 +20,14 @@ public interface Ticks {
     };
 
     /**
-     * Called when {@code term} begins. The latest tick of {@code method} that began in an earlier term, or the beginning of its
-     * first term; empty if nothing is recorded.
+     * Called when {@code term} begins. Returns the latest tick of {@code method} that began in an earlier term, or the start of
+     * its first term. Empty if nothing is recorded.
      */
     Optional<Instant> begunUntil(String method, Term term) throws Exception;
 
-    /** Records that {@code tick} begins; false if it has begun before, or if the key has had a later term than {@code term}. */
+    /**
+     * Records that {@code tick} begins. Returns false if it has begun before, or if the key has had a later term than {@code
+     * term}.
+     */
     boolean begin(String method, Term term, Instant tick) throws Exception;
 }

@@ -1,7 +1,6 @@
 package dev.highlander.spring.internal.singleton;
 
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -11,8 +10,8 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Tells which lifecycle beans Spring starts. Before one that starts by itself, it starts all plain ones that this depends on, even by
- * way of lifecycles that do not start by themselves.
+ * Tells which lifecycle beans Spring starts. Before Spring starts a bean that starts by itself, it starts all plain lifecycle
+ * beans that this bean depends on. It follows these dependencies even through beans that do not start by themselves.
  */
 final class AutoStartups {
     private final ConfigurableListableBeanFactory beans;
@@ -21,10 +20,10 @@ final class AutoStartups {
         this.beans = beans;
     }
 
-    /** The bean because of which Spring starts the plain lifecycle {@code name}. */
+    /** Returns the bean that makes Spring start the plain lifecycle bean {@code name}. */
     Optional<String> starterOf(String name) {
-        // Spring makes these before it starts the first, and only then it is known what they use.
-        Map<String, SmartLifecycle> unused = beans.getBeansOfType(SmartLifecycle.class, false, false);
+        // Creates these beans, as Spring does before it starts any. Their dependencies are unknown until then.
+        beans.getBeansOfType(SmartLifecycle.class, false, false);
         return starterOf(name, new HashSet<>());
     }
 
@@ -41,7 +40,7 @@ final class AutoStartups {
         return Optional.empty();
     }
 
-    /** Whether Spring would start something else as well, if a bean that starts by itself depended on {@code name}. */
+    /** Whether Spring would start another bean too, if a bean that starts by itself depended on {@code name}. */
     boolean wouldFollowFrom(String name) {
         return wouldFollowFrom(name, new HashSet<>());
     }
@@ -59,7 +58,7 @@ final class AutoStartups {
         return lifecycle instanceof SmartLifecycle smart && smart.isAutoStartup();
     }
 
-    /** Of a factory bean, Spring starts the factory, never what that makes. */
+    /** Returns the factory of a factory bean, because Spring never starts the product. */
     private @Nullable Lifecycle lifecycle(String name) {
         return beans.getSingleton(name) instanceof Lifecycle lifecycle ? lifecycle : null;
     }

@@ -32,11 +32,11 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
 
-/** Makes children of beans. */
+/** Turns beans and their methods into child specs. */
 final class ChildFactory {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
-    /** How often to look whether a lifecycle bean still runs. */
+    /** How often to check whether a lifecycle bean still runs. */
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
     private final ConfigurableListableBeanFactory beans;
@@ -77,7 +77,7 @@ final class ChildFactory {
         }
     }
 
-    /** Where classes are woven by AspectJ, there is no proxy that a call could pass by. */
+    /** Skips the check if AspectJ weaves the transactions in, because then no call can bypass them. */
     private void warnOfTransactions(String origin, Object bean, Method entry) {
         if (!beans.containsBean("org.springframework.transaction.config.internalTransactionAspect")) {
             TransactionCheck.warn(origin, AopUtils.getTargetClass(bean), entry);
@@ -91,7 +91,7 @@ final class ChildFactory {
     }
 
     private ChildSpec childOf(String name, Object bean, String id, String origin) {
-        // Also where something else of the bean runs, which its start() most likely begins.
+        // Refused even if the bean is also a task, because its start() most likely begins the same work.
         if (bean instanceof SmartLifecycle lifecycle && lifecycle.isAutoStartup()) {
             throw SingletonProblems.startsByItself(origin);
         }
@@ -144,7 +144,10 @@ final class ChildFactory {
         }
     }
 
-    /** Those methods of a bean, which share a key; empty if this instance does not run them, and must leave the key to others. */
+    /**
+     * Returns the singleton for scheduled methods that share a key. Empty if this instance does not run them, so that it leaves
+     * the key to others.
+     */
     Optional<SingletonBean> ofSchedule(String name, String origin, List<Method> methods, ClusterSingleton annotation) {
         for (Method method : methods) {
             if (!hasParametersToGive(method)) {
@@ -211,7 +214,7 @@ final class ChildFactory {
         return method.getParameterCount() == 1 && method.getParameterTypes()[0] == Term.class;
     }
 
-    /** As the bean has it, which may be a proxy. */
+    /** Returns the form of {@code method} that can be called on {@code bean}, which may be a proxy. */
     private static Method invocable(Method method, Object bean, String origin) {
         Method invocable;
         try {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 
-/** A lifecycle bean as what is watched and stopped. {@link OneCallStart} starts it. */
+/** Watches and stops a lifecycle bean. {@link OneCallStart} starts the bean. */
 final class LifecycleService implements Service<Lifecycle> {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
     private static final long LOOK_MILLIS = 100;
@@ -18,7 +18,7 @@ final class LifecycleService implements Service<Lifecycle> {
     private final Duration lookEvery;
     private volatile @Nullable LifecycleWatch watch;
 
-    /** {@code lookEvery} is how often to look whether the bean still runs. */
+    /** {@code lookEvery} is how often to check whether the bean still runs. */
     LifecycleService(Lifecycle bean, Duration lookEvery) {
         this.bean = bean;
         this.lookEvery = lookEvery;
@@ -32,7 +32,7 @@ final class LifecycleService implements Service<Lifecycle> {
         return bean;
     }
 
-    /** Returns when the bean is down. If its own stop fails, it may still run. */
+    /** Returns when the bean has stopped. If the bean's own stop fails, this waits until the bean no longer runs. */
     @Override
     public void stop(Lifecycle started, StopReason why) throws InterruptedException {
         LifecycleWatch present = watch;
@@ -57,7 +57,7 @@ final class LifecycleService implements Service<Lifecycle> {
     }
 
     private static void stop(Lifecycle started) throws InterruptedException {
-        // Spring calls the other method only for one that runs, so it need not call back.
+        // Spring calls stop(Runnable) only on a running bean, so a stopped bean need not call back.
         if (!(started instanceof SmartLifecycle smart) || !smart.isRunning()) {
             started.stop();
             return;

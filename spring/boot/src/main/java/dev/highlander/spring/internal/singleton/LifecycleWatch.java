@@ -12,14 +12,14 @@ import org.springframework.context.Lifecycle;
  */
 final class LifecycleWatch {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-    /** One that starts itself again is back before that many looks. */
+    /** A bean that restarts itself runs again within this many checks. */
     private static final int MOST_LOOKS_IN_VAIN = 10;
 
     private final Lifecycle bean;
     private final Duration every;
     private volatile boolean over;
 
-    // For one look at a time.
+    // Only one check runs at a time, so these fields need no lock.
     private boolean hasRun;
     private int inVain;
 
@@ -28,7 +28,7 @@ final class LifecycleWatch {
         this.every = every;
     }
 
-    /** Returns at once. A bean that never says that it runs is no reason for a warning. */
+    /** Begins to watch, and returns at once. A bean whose {@code isRunning()} is never true causes no warning. */
     void begin() {
         CompletableFuture.delayedExecutor(every.toNanos(), TimeUnit.NANOSECONDS).execute(this::look);
     }
@@ -59,7 +59,7 @@ final class LifecycleWatch {
         try {
             return bean.isRunning();
         } catch (RuntimeException e) {
-            return true; // it does not tell
+            return true; // unknown, so no warning
         }
     }
 }

@@ -7,13 +7,13 @@ import dev.highlander.supervisor.Start;
 import dev.highlander.time.Time;
 
 /**
- * A recipe for something that one call sets going: a lifecycle bean, or the listeners of an event. Spring does not promise that
- * nothing runs after such a call has failed. So it is stopped then, and its key is kept until it is down.
+ * Starts work that a single call sets going: a lifecycle bean, or the listeners of an event. Part of the work may still run
+ * after that call has failed. So the work is then stopped, and its key is kept until it has ended.
  *
- * @param <S> what runs
+ * @param <S> the object that runs
  * @param id the id of the child
- * @param service stops it. Its own start sets nothing going
- * @param begin sets it going
+ * @param service stops the work. Its own start does nothing
+ * @param begin starts the work
  */
 public record OneCallStart<S>(String id, Service<S> service, Runnable begin) implements Start {
     @Override
@@ -23,7 +23,7 @@ public record OneCallStart<S>(String id, Service<S> service, Runnable begin) imp
 
     @Override
     public Child start(Time time) throws Exception {
-        // Made first, because Highlander stops the children that a failed start has made.
+        // The child is created first, because Highlander stops the children that a failed start has created.
         Child child = ChildSpec.service(id, service).start().start(time);
         begin.run();
         return child;

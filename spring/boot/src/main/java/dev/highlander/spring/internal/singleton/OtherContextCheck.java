@@ -10,8 +10,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Refuses singletons in a parent or a child of this application context that was made without Highlander's auto-configuration.
- * Spring would run their schedules on every instance, and nobody would start the others.
+ * Refuses singletons in a parent or child context that lacks Highlander's auto-configuration. Spring would run their schedules
+ * on every instance, and nothing would start their loops.
  */
 public final class OtherContextCheck implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
     private final ConfigurableListableBeanFactory beans;
@@ -29,7 +29,7 @@ public final class OtherContextCheck implements SmartInitializingSingleton, Appl
         }
     }
 
-    /** Spring also tells this of the refresh of a child, which fails if this throws. */
+    /** Spring also sends this event when a child context is refreshed. An exception fails that refresh. */
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
         ConfigurableListableBeanFactory refreshed = beansOf(event.getApplicationContext());
@@ -45,15 +45,15 @@ public final class OtherContextCheck implements SmartInitializingSingleton, Appl
         return factory instanceof ConfigurableListableBeanFactory listable ? listable : null;
     }
 
-    /** Where Highlander is switched off, its schedules are too. */
+    /** Accepts a context in which Highlander is switched off, because the schedules of its singletons are off too. */
     private static void check(ConfigurableListableBeanFactory other) {
         if (!other.containsLocalBean(SingletonsLifecycle.BEAN)
                 && !other.containsLocalBean(ScheduledProcessorInstaller.BEAN)) {
             SingletonAnnotations.all(other)
                     .filter(SingletonAnnotations::areThere)
                     .findFirst()
-                    .ifPresent(marks -> {
-                        throw SingletonProblems.inOtherContext(marks.origin());
+                    .ifPresent(annotations -> {
+                        throw SingletonProblems.inOtherContext(annotations.origin());
                     });
         }
     }

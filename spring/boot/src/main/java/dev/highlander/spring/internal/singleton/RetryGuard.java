@@ -22,15 +22,19 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
 /**
- * Keeps advice from using up the interrupt of a singleton. A retry library takes it for a failure, waits, and calls the method again.
+ * Keeps retry advice from swallowing the interrupt of a singleton. A retry library treats the interrupt as a failure, waits,
+ * and calls the method again.
  *
- * <p>This adds the innermost advice to proxies that exist, and creates none. It has no order, so it comes after the post-processors
- * that create them.
+ * <p>This post-processor adds the innermost advice to existing proxies, and creates none. It has no order, so it runs after the
+ * post-processors that create proxies.
  */
 public final class RetryGuard implements SmartInstantiationAwareBeanPostProcessor {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
-    /** Of Spring Framework, Spring Retry and Resilience4j. By their simple names, since an application may do without them. */
+    /**
+     * The retry annotations of Spring Framework, Spring Retry and Resilience4j. Simple names, because the libraries may be
+     * absent.
+     */
     private static final Set<String> RETRIES = Set.of("Retryable", "Retry");
 
     private final ConfigurableListableBeanFactory beans;
@@ -56,10 +60,10 @@ public final class RetryGuard implements SmartInstantiationAwareBeanPostProcesso
         return bean;
     }
 
-    private static void advise(Advised proxy, SingletonAnnotations marks) {
-        Advisor advisor = new DefaultPointcutAdvisor(new Methods(marks), new Guard(marks));
+    private static void advise(Advised proxy, SingletonAnnotations annotations) {
+        Advisor advisor = new DefaultPointcutAdvisor(new Methods(annotations), new Guard(annotations));
         if (Stream.of(proxy.getAdvisors()).anyMatch(each -> each.getAdvice() instanceof Guard)
-                || !AopUtils.canApply(advisor, marks.type())) {
+                || !AopUtils.canApply(advisor, annotations.type())) {
             return;
         }
         if (proxy.isFrozen()) {
@@ -67,25 +71,25 @@ public final class RetryGuard implements SmartInstantiationAwareBeanPostProcesso
                     Level.WARNING,
                     "{0} has a frozen proxy, so Highlander can''t keep its advice from retrying a method after a key is lost."
                             + " Exclude InterruptedException from the retries, and begin the method with term.ensureHeld().",
-                    marks.origin());
+                    annotations.origin());
         } else {
             proxy.addAdvisor(advisor);
         }
     }
 
-    /** The methods that are singletons, and retried methods that a singleton may call. */
+    /** Matches the methods that are singletons, and retried methods that a singleton may call. */
     private static final class Methods extends StaticMethodMatcherPointcut {
-        private final SingletonAnnotations marks;
+        private final SingletonAnnotations annotations;
 
-        Methods(SingletonAnnotations marks) {
-            this.marks = marks;
+        Methods(SingletonAnnotations annotations) {
+            this.annotations = annotations;
         }
 
         @Override
         public boolean matches(Method method, Class<?> type) {
-            return marks.isEntry(method)
-                    || isRetried(AopUtils.getMostSpecificMethod(method, marks.type()))
-                    || isRetried(marks.type());
+            return annotations.isEntry(method)
+                    || isRetried(AopUtils.getMostSpecificMethod(method, annotations.type()))
+                    || isRetried(annotations.type());
         }
 
         private static boolean isRetried(AnnotatedElement element) {
@@ -94,7 +98,7 @@ public final class RetryGuard implements SmartInstantiationAwareBeanPostProcesso
         }
     }
 
-    private record Guard(SingletonAnnotations marks) implements MethodInterceptor {
+    private record Guard(SingletonAnnotations annotations) implements MethodInterceptor {
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
             Term term = Term.current().orElse(null);
@@ -102,7 +106,7 @@ public final class RetryGuard implements SmartInstantiationAwareBeanPostProcesso
                 return call.proceed();
             }
             try {
-                if (marks.isEntry(call.getMethod())) { // other methods may clean up after a loss
+                if (annotations.isEntry(call.getMethod())) { // other methods may clean up after a loss
                     term.ensureHeld();
                 }
                 return call.proceed();

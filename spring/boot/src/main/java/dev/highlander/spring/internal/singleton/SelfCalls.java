@@ -23,8 +23,8 @@ import org.springframework.asm.Type;
 import org.springframework.util.ClassUtils;
 
 /**
- * Reads from the bytecode of a bean which of its own methods a method calls on {@code this}. Such calls do not pass the proxy of
- * the bean, so what Spring adds to a method by its annotations is left out.
+ * Finds in a bean's bytecode the methods that a method calls on {@code this}. Such calls bypass the bean's proxy, so Spring's
+ * annotations on the called methods have no effect.
  */
 final class SelfCalls {
     private final Map<String, Method> methods = new HashMap<>();
@@ -40,14 +40,14 @@ final class SelfCalls {
         }
     }
 
-    /** All methods of {@code type} that {@code from} reaches; none where the bytecode can't be read. */
+    /** Returns all methods of {@code type} that {@code from} reaches. Empty if the bytecode can't be read. */
     static List<Method> of(Class<?> type, Method from) {
         SelfCalls search = new SelfCalls(type);
         try {
             for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
                 search.read(each);
             }
-        } catch (IOException | IllegalArgumentException e) { // written for a newer Java than Spring can read, say
+        } catch (IOException | IllegalArgumentException e) { // the class may be too new for Spring's reader
             return List.of();
         }
         return search.reachedFrom(from.getName() + Type.getMethodDescriptor(from));
@@ -88,14 +88,14 @@ final class SelfCalls {
                 String descriptor,
                 @Nullable String signature,
                 String @Nullable [] exceptions) {
-            // That of the subclass comes first, and is what a call reaches.
+            // The subclass is read first, and its method overrides this one.
             return calls.containsKey(name + descriptor) ? new MethodVisitor(api) {} : new Body(name + descriptor);
         }
     }
 
     /**
-     * The calls of one method. A method that gets hold of another reference to the bean, as a field for its proxy, counts as one
-     * that makes none: which reference a call is made on can't be told.
+     * Collects the calls of one method. Ignores them all if the method obtains another reference to the bean, such as its proxy
+     * from a field. Then the receiver of a call is unknown.
      */
     private final class Body extends MethodVisitor {
         private final String name;
@@ -115,7 +115,7 @@ final class SelfCalls {
             }
         }
 
-        /** Lambdas and references to methods. */
+        /** Collects lambdas and method references. */
         @Override
         public void visitInvokeDynamicInsn(String method, String descriptor, Handle bootstrap, Object... arguments) {
             for (Object argument : arguments) {

@@ -10,12 +10,12 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
 /**
- * Carries what is logged while the JVM ends to where the application logs. Highlander's loggers are the platform's, behind
- * which are those of {@code java.util.logging} unless told otherwise; Boot carries on what those are told, but they are
- * silenced at the very beginning of the JVM's end, while singletons are still being stopped.
+ * Forwards Highlander's log lines to the application's log while the JVM shuts down. Highlander uses {@link System.Logger},
+ * which {@code java.util.logging} backs by default. Boot bridges that library, but the JVM removes the bridge when its shutdown
+ * begins. Singletons are still stopping then.
  */
 final class ShutdownLogging implements Filter {
-    /** All that run in an application. A filter counts for its own logger only, not for those below it. */
+    /** All loggers that Highlander uses in an application. A filter applies only to its own logger, not to those below it. */
     static final List<Logger> LOGGERS = List.of(
             Logger.getLogger("dev.highlander"),
             Logger.getLogger("dev.highlander.cluster"),
@@ -29,15 +29,15 @@ final class ShutdownLogging implements Filter {
     private static final Logger ROOT = Logger.getLogger("");
     private static final ShutdownLogging ONLY = new ShutdownLogging();
 
-    /** Where the application's logging is that same one. */
+    /** Prevents endless recursion if the application itself logs to {@code java.util.logging}. */
     private final ThreadLocal<Boolean> carrying = new ThreadLocal<>();
 
     private ShutdownLogging() {}
 
-    /** From now on, if there is something to lose; filters are what these loggers keep when they are silenced. */
+    /** Installs the forwarding as a filter, because loggers keep their filters when the shutdown removes their handlers. */
     static void carry() {
         if (ROOT.getHandlers().length == 0) {
-            return; // another manager of loggers, which has ways of its own
+            return; // another log manager is installed, and handles the shutdown itself
         }
         for (Logger logger : LOGGERS) {
             if (logger.getFilter() == null) {

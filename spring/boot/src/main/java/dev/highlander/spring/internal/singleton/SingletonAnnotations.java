@@ -28,14 +28,14 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
- * Where a bean has {@link ClusterSingleton}.
+ * The {@link ClusterSingleton} annotations of one bean.
  *
  * @param name the name of the bean
  * @param type its class, without a proxy
- * @param definition how Spring makes it, if Spring does
+ * @param definition its definition, if Spring creates it
  * @param onBean the annotation of the bean as a whole
- * @param onMethods those of its methods
- * @param scheduled the {@code @Scheduled} methods that the annotation of the bean means: those without one of their own
+ * @param onMethods the annotations of its methods
+ * @param scheduled the {@code @Scheduled} methods that {@code onBean} covers, because they have no annotation of their own
  */
 record SingletonAnnotations(
         String name,
@@ -45,11 +45,11 @@ record SingletonAnnotations(
         Map<Method, ClusterSingleton> onMethods,
         List<Method> scheduled) {
 
-    /** Besides schedules, all that can run as a whole. */
+    /** The types of beans that can run as a whole. */
     private static final List<Class<?>> RUNNABLE =
             List.of(Runnable.class, Task.class, TermTask.class, Lifecycle.class, ChildSpec.class);
 
-    /** The marks of all beans, also of beans that have no annotation. */
+    /** Returns an entry for every bean, even for beans without an annotation. */
     static Stream<SingletonAnnotations> all(ConfigurableListableBeanFactory beans) {
         return Stream.of(beans.getBeanNamesForType(Object.class, true, false))
                 .filter(name -> !ScopedProxyUtils.isScopedTarget(name) && !isAbstract(beans, name))
@@ -61,14 +61,14 @@ record SingletonAnnotations(
                 && beans.getBeanDefinition(name).isAbstract();
     }
 
-    /** The class that has the annotations. A proxy of interfaces hides it. */
+    /** Returns the class that has the annotations, even if a proxy of interfaces hides it. */
     private static @Nullable Class<?> typeOf(ConfigurableListableBeanFactory beans, String name) {
         Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
         if (type == null || !Proxy.isProxyClass(type) || !beans.containsSingleton(name)) {
             return type;
         }
         Class<?> target = AopProxyUtils.ultimateTargetClass(beans.getBean(name));
-        // Of a proxy that is not Spring's, only the definition of the bean knows the target.
+        // Only the bean's definition knows the target of a proxy that Spring did not create.
         return Proxy.isProxyClass(target)
                         && beans.containsBeanDefinition(name)
                         && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition made
@@ -92,7 +92,7 @@ record SingletonAnnotations(
                 onBean == null ? List.of() : scheduled(type, onMethods.keySet()));
     }
 
-    /** These are many, and some can't be introspected. Spring's samples are applications. */
+    /** Spring's own classes are skipped, because they are many and some can't be introspected. Its samples are applications. */
     private static boolean isOfSpring(Class<?> type) {
         return type.getName().startsWith("org.springframework.")
                 && !type.getName().startsWith("org.springframework.samples.");
@@ -103,7 +103,7 @@ record SingletonAnnotations(
         return List.copyOf(MethodIntrospector.selectMethods(type, scheduled));
     }
 
-    /** Of a bean behind a scoped proxy, that of the bean itself. */
+    /** Returns the definition of the bean itself, even if it is behind a scoped proxy. */
     private static @Nullable BeanDefinition definition(ConfigurableListableBeanFactory beans, String name) {
         String target = ScopedProxyUtils.getTargetBeanName(name);
         String defined = beans.containsBeanDefinition(target) ? target : name;
@@ -113,7 +113,7 @@ record SingletonAnnotations(
     private static Map<Method, ClusterSingleton> methods(Class<?> type) {
         MethodIntrospector.MetadataLookup<ClusterSingleton> annotation =
                 method -> AnnotatedElementUtils.hasAnnotation(method, Bean.class)
-                        ? null // it says that of the bean that it makes
+                        ? null // the annotation is meant for the bean that the method creates
                         : AnnotatedElementUtils.findMergedAnnotation(method, ClusterSingleton.class);
         return MethodIntrospector.selectMethods(type, annotation);
     }
@@ -122,7 +122,7 @@ record SingletonAnnotations(
         return onBean != null || !onMethods.isEmpty();
     }
 
-    /** Whether a singleton's work begins with {@code method}, which may be that of an interface. */
+    /** Whether a singleton's work begins with {@code method}, which an interface may declare. */
     boolean isEntry(Method method) {
         Method own = AopUtils.getMostSpecificMethod(method, type);
         return onMethods.containsKey(own)
@@ -130,17 +130,17 @@ record SingletonAnnotations(
                 || (onBean != null && scheduled.isEmpty() && UnguardedCalls.ENTRIES.contains(own.getName()));
     }
 
-    /** The bean, for people. */
+    /** Names the bean in messages. */
     String origin() {
         return "The bean \"" + name + "\"";
     }
 
-    /** A method of the bean, for people. */
+    /** Names a method of the bean in messages. */
     String origin(Method method) {
         return "The method " + method.getName() + " of the bean \"" + name + "\"";
     }
 
-    /** @throws SetupException if one of the singletons takes a detour */
+    /** @throws SetupException if one of the singletons can run without Highlander */
     void refuseUnguardedCalls() {
         if (!scheduled.isEmpty()) {
             if (runsBesides()) {
@@ -153,7 +153,7 @@ record SingletonAnnotations(
         onMethods.keySet().forEach(method -> UnguardedCalls.refuse(origin(method), method, type, definition));
     }
 
-    /** Whether the bean could run as a whole, too: unless it does so by a method that is scheduled. */
+    /** Whether the bean could also run as a whole. A {@code run} method that is itself scheduled does not count. */
     private boolean runsBesides() {
         int parameters = TermTask.class.isAssignableFrom(type) ? 1 : 0;
         boolean runIsScheduled = scheduled.stream()

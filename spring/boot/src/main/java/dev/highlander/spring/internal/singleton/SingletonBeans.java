@@ -17,8 +17,8 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Finds the singletons that an application defines: its {@link ChildSpec} beans, its beans that are a {@link
- * ClusterSingleton}, and the methods of beans that are.
+ * Finds the singletons that an application defines: its {@link ChildSpec} beans, and the beans and methods that have {@link
+ * ClusterSingleton}.
  */
 final class SingletonBeans {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
@@ -26,7 +26,7 @@ final class SingletonBeans {
     /** The scope of Spring Cloud's {@code @RefreshScope}. Its beans are made anew when the configuration changes. */
     private static final String REFRESH = "refresh";
 
-    /** Besides that, the scope of the servlet container's application. */
+    /** The scopes that have one bean at a time behind their proxy. {@code application} is that of the servlet container. */
     private static final Set<String> ONE_AT_A_TIME = Set.of("application", REFRESH);
 
     private final ConfigurableListableBeanFactory beans;
@@ -39,9 +39,9 @@ final class SingletonBeans {
     }
 
     /**
-     * All of them, checked. {@code patienceOfSpring} is for how long Spring lets a phase of its lifecycle stop.
+     * Finds and checks all singletons. {@code patienceOfSpring} is how long Spring waits for a lifecycle phase to stop.
      *
-     * @throws SetupException if one can't be run, or two have one key
+     * @throws SetupException if a singleton can't be run, or two have the same key
      */
     static List<SingletonBean> find(
             ConfigurableListableBeanFactory beans, Highlander highlander, Duration patienceOfSpring) {
@@ -52,20 +52,20 @@ final class SingletonBeans {
         return List.copyOf(search.found);
     }
 
-    private void look(SingletonAnnotations marks) {
-        String name = marks.name();
-        marks.refuseUnguardedCalls();
-        ClusterSingleton onBean = marks.onBean();
-        if (onBean != null && !marks.scheduled().isEmpty()) {
-            requireOne(name, marks.origin());
-            children.ofSchedule(name, marks.origin(), marks.scheduled(), onBean).ifPresent(found::add);
-        } else if (onBean != null || ChildSpec.class.isAssignableFrom(marks.type())) {
-            requireOne(name, marks.origin());
-            warnOfRefresh(name, marks.origin());
-            found.add(children.ofBean(name, marks.origin(), onBean));
+    private void look(SingletonAnnotations annotations) {
+        String name = annotations.name();
+        annotations.refuseUnguardedCalls();
+        ClusterSingleton onBean = annotations.onBean();
+        if (onBean != null && !annotations.scheduled().isEmpty()) {
+            requireOne(name, annotations.origin());
+            children.ofSchedule(name, annotations.origin(), annotations.scheduled(), onBean).ifPresent(found::add);
+        } else if (onBean != null || ChildSpec.class.isAssignableFrom(annotations.type())) {
+            requireOne(name, annotations.origin());
+            warnOfRefresh(name, annotations.origin());
+            found.add(children.ofBean(name, annotations.origin(), onBean));
         }
-        marks.onMethods().forEach((method, annotation) -> {
-            String origin = marks.origin(method);
+        annotations.onMethods().forEach((method, annotation) -> {
+            String origin = annotations.origin(method);
             requireOne(name, origin);
             if (Schedule.annotations(method).isEmpty()) {
                 warnOfRefresh(name, origin);
@@ -120,7 +120,7 @@ final class SingletonBeans {
         return "t" + origin.substring(1);
     }
 
-    /** Now rather than when it is started. */
+    /** Wraps the child only to check it, so that a mistake fails the application's start. */
     private static void refuseWhatCannotRun(Highlander highlander, SingletonBean singleton) {
         try {
             ChildSpec unused = highlander.wrap(singleton.key(), singleton.child());

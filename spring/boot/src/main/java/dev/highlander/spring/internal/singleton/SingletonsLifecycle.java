@@ -6,7 +6,6 @@ import dev.highlander.lock.StuckChildException;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
 import dev.highlander.spring.internal.scheduled.ScheduledRun;
-import dev.highlander.supervisor.Exit;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,8 +28,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * The application's singletons, started when all else has been and stopped before all else, so that what they use is there.
- * Each start of the context opens them anew.
+ * Starts the application's singletons last and stops them first, so that the beans they use are available. Each start of the
+ * context opens them anew.
  */
 public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializingSingleton, DisposableBean {
     public static final String BEAN = "highlanderSingletons";
@@ -46,12 +45,12 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     private final Duration lingering;
 
     /**
-     * The thread that called {@link #stop} and was interrupted while it waited, as a child is that ends its own
-     * application. {@link #destroy} restores its interrupt. Before that, it would cut short what else the thread closes.
+     * The thread that was interrupted while it waited in {@link #stop}. This happens to a child that ends its own application.
+     * Only {@link #destroy} restores the interrupt, because it would otherwise cut short the stop of other beans.
      */
     private volatile @Nullable Thread interrupted;
 
-    /** The names of the beans that were found to be singletons, or to have some; null before the search. */
+    /** The names of the beans that are singletons or have some. Null before the search. */
     private volatile @Nullable Set<String> known;
 
     // Guarded by this.
@@ -61,8 +60,8 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     private CountDownLatch stopped = new CountDownLatch(1);
 
     /**
-     * {@code advice} is logged if there are singletons. {@code patienceOfSpring} is for how long Spring waits for a phase to
-     * stop, and {@code lingering} for how long the JVM goes on for a child that has ignored its stop.
+     * {@code advice} is logged if there are singletons. {@code patienceOfSpring} is how long Spring waits for a phase to stop.
+     * {@code lingering} is how long the JVM stays alive for a child that has ignored its stop.
      */
     public SingletonsLifecycle(
             Highlander highlander,
@@ -81,7 +80,7 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
         this.lingering = lingering;
     }
 
-    /** When a mistake still ends the start of the application. */
+    /** Finds the singletons now, while a mistake still fails the application's start. */
     @Override
     public void afterSingletonsInstantiated() {
         ShutdownLogging.carry();
@@ -101,9 +100,9 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     }
 
     /** Called when Spring makes a bean with {@link ClusterSingleton}. */
-    void warnIfUnknown(SingletonAnnotations marks) {
+    void warnIfUnknown(SingletonAnnotations annotations) {
         Set<String> found = known;
-        String name = marks.name();
+        String name = annotations.name();
         if (found != null
                 && !found.contains(
                         ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name)) {
@@ -112,17 +111,19 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
                     "{0} is a @ClusterSingleton, or has one, and it does not run on this instance. Spring made the bean only"
                             + " after the start, and its class was not known before. Let its @Bean method return that class,"
                             + " or register the bean before the start.",
-                    marks.origin());
+                    annotations.origin());
         }
     }
 
-    /** That bean is stopped, and destroyed, after this. So are the beans of this phase that it uses. */
+    /**
+     * Makes Spring stop and destroy {@code bean} after the singletons. The same holds for the beans of this phase that it uses.
+     */
     private void stopBefore(String bean) {
         dependOn(bean);
         stopBeforeWhatItUses(bean, new HashSet<>());
     }
 
-    /** Within a phase Spring goes by who depends on whom, and looks no further than through other lifecycles. */
+    /** Spring orders a phase by dependencies, but follows them only through lifecycle beans. So this adds the indirect ones. */
     private void stopBeforeWhatItUses(String bean, Set<String> seen) {
         for (String used : beans.getDependenciesForBean(bean)) {
             if (seen.add(used)) {
@@ -134,7 +135,10 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
         }
     }
 
-    /** Does nothing if Spring would then start a lifecycle on every instance. The order of stops matters less than that. */
+    /**
+     * Adds no dependency that would make Spring start a lifecycle bean on every instance. That matters more than the order of
+     * stops.
+     */
     private void dependOn(String bean) {
         if (!new AutoStartups(beans).wouldFollowFrom(bean)) {
             beans.registerDependentBean(bean, BEAN);
@@ -165,14 +169,14 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
         }
     }
 
-    /** A standby is no reason to end, and all other threads of a singleton are daemons: an application may have no server. */
+    /** Keeps the JVM of a standby alive. A singleton's other threads are daemons, and the application may have no web server. */
     private static void keepAlive(CountDownLatch stopped) {
         Thread waiting = new Thread(
                 () -> {
                     try {
                         stopped.await();
                     } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt(); // by somebody who wants all threads to end
+                        Thread.currentThread().interrupt(); // the interrupter wants all threads to end
                     }
                 },
                 "highlander-keep-alive");
@@ -181,8 +185,8 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     }
 
     /**
-     * Returns when all have stopped, since of the beans of one phase Spring stops the next at once: those that run as
-     * singletons would be stopped by both. But it waits no longer than Spring does for a phase.
+     * Blocks until all singletons have stopped, for at most Spring's timeout of a phase. Otherwise Spring would at once stop
+     * the next beans of this phase, and a lifecycle bean that is a singleton would be stopped twice.
      */
     @Override
     public void stop(Runnable callback) {
@@ -198,7 +202,7 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
                 "highlander-stop");
         closer.start();
         if (ScheduledRun.isOnThisThread()) {
-            Thread.currentThread().interrupt(); // it ends its own application, and would wait for itself
+            Thread.currentThread().interrupt(); // the run ends its own application, and would wait for itself
         }
         try {
             closer.join(Math.max(1, patienceOfSpring.toMillis()));
@@ -208,7 +212,7 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
         }
     }
 
-    /** All at once, since any of them may take its time. */
+    /** Stops all singletons in parallel, because any of them may be slow. */
     @Override
     public void stop() {
         List<Singleton> latestFirst;
@@ -224,18 +228,18 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
         CountDownLatch closing = new CountDownLatch(latestFirst.size());
         for (Singleton singleton : latestFirst) {
             Thread closer = new Thread(() -> close(singleton, closing), "highlander-stop " + singleton.key());
-            closer.setDaemon(false); // as it would be where a child stops its own application
+            closer.setDaemon(false); // would be inherited from a child that stops its own application
             closer.start();
         }
         alive.countDown();
         try {
             closing.await();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // they go on closing, on threads of their own
+            Thread.currentThread().interrupt(); // the singletons go on closing on their own threads
         }
     }
 
-    /** Spring 6 destroys without a stop what was started by an application whose start failed then. */
+    /** Stops the singletons too, because Spring 6 destroys beans without a stop when the application's start fails. */
     @Override
     public void destroy() {
         stop();
@@ -245,7 +249,10 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
         }
     }
 
-    /** Afterwards the JVM must not end under a child that still ends its application, or that would lose its exit status. */
+    /**
+     * Closes the singleton, then keeps the JVM alive while its child still ends the application. Otherwise the exit status
+     * would be lost.
+     */
     private void close(Singleton singleton, CountDownLatch closing) {
         try {
             singleton.close();
@@ -255,11 +262,11 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
             closing.countDown();
         }
         try {
-            Exit unused = singleton.closed().toCompletableFuture().get(lingering.toNanos(), TimeUnit.NANOSECONDS);
+            singleton.closed().toCompletableFuture().get(lingering.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // Then nobody waits for it any more.
+            // The child has had its time, so the JVM may end.
         }
     }
 

@@ -13,13 +13,13 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
 /**
- * Warns of a singleton whose transactions are not what its annotations promise: one that runs as a whole in one transaction, and
- * one that calls a transactional method past the proxy of its bean, so that there is none.
+ * Warns of two mistakes with {@code @Transactional}. A loop may run in one endless transaction. Or it may call a transactional
+ * method of its own bean, which bypasses the proxy and gets no transaction.
  */
 final class TransactionCheck {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
-    /** An annotation by its name, since an application may do without it, and its attribute for the propagation. */
+    /** An annotation and its attribute for the propagation. Both are names, because the library may be absent. */
     private record Kind(String annotation, String propagation) {}
 
     private static final List<Kind> KINDS = List.of(
@@ -59,7 +59,7 @@ final class TransactionCheck {
         }
     }
 
-    /** The annotation of the method goes before that of its class, which does not mean private methods. */
+    /** The method's annotation overrides that of its class. The annotation of a class does not cover private methods. */
     private static boolean isTransactional(Method method) {
         return transaction(MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY))
                 .or(() -> Modifier.isPrivate(method.getModifiers())
@@ -70,7 +70,7 @@ final class TransactionCheck {
                 .isPresent();
     }
 
-    /** The propagation of the transaction that is asked for. */
+    /** Returns the propagation that the annotations ask for. */
     private static Optional<String> transaction(MergedAnnotations annotations) {
         return KINDS.stream()
                 .flatMap(kind -> Stream.of(annotations.get(kind.annotation))

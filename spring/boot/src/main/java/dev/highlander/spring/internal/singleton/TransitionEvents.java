@@ -26,7 +26,7 @@ public final class TransitionEvents implements SingletonListener, ApplicationLis
             if (!closing) {
                 throw e;
             }
-            // The context has nobody left to tell: what ends after it is in the log.
+            // The closed context has no listeners left. Later transitions still appear in the log.
         }
     }
 

@@ -8,8 +8,9 @@ import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcess
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Refuses detours when a bean is made, before Spring calls any of its methods: a loop in an init method would hold up the
- * start of the application for ever, without a message. Also warns of a singleton that is made too late to be found.
+ * Refuses {@link UnguardedCalls} when a bean is created, before Spring calls any of its methods. A loop in an init method would
+ * otherwise block the application's start for ever, without a message. Also warns of a singleton that is created too late to be
+ * found.
  */
 public final class UnguardedCallCheck implements MergedBeanDefinitionPostProcessor, BeanFactoryAware {
     private @Nullable ConfigurableListableBeanFactory beans;
@@ -24,12 +25,12 @@ public final class UnguardedCallCheck implements MergedBeanDefinitionPostProcess
     @Override
     public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String name) {
         if (beans != null) {
-            SingletonAnnotations marks = SingletonAnnotations.of(beans, name, type);
-            marks.refuseUnguardedCalls();
-            if (marks.areThere()
+            SingletonAnnotations annotations = SingletonAnnotations.of(beans, name, type);
+            annotations.refuseUnguardedCalls();
+            if (annotations.areThere()
                     && beans.containsSingleton(SingletonsLifecycle.BEAN)
                     && beans.getSingleton(SingletonsLifecycle.BEAN) instanceof SingletonsLifecycle singletons) {
-                singletons.warnIfUnknown(marks);
+                singletons.warnIfUnknown(annotations);
             }
         }
     }

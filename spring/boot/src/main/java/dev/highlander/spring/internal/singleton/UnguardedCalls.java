@@ -29,13 +29,13 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
- * Ways in which a singleton's method runs without Highlander: Spring calls it on every instance, or it goes on in another
- * thread after it has returned. Either makes several copies, and nothing would say so.
+ * Finds ways in which a singleton's method runs without Highlander. Spring may call it on every instance, or its work may go on
+ * in another thread after it has returned. Both would silently run several copies.
  */
 final class UnguardedCalls {
     /**
-     * Annotations for which Spring calls a method, besides all that end in {@code Listener}. By their simple names, since most
-     * belong to libraries that an application may do without.
+     * Annotations that make Spring call a method, besides all that end in {@code Listener}. Simple names, because most of their
+     * libraries may be absent.
      */
     private static final Set<String> ANNOTATIONS = Set.of(
             "Scheduled",
@@ -52,7 +52,7 @@ final class UnguardedCalls {
             "DeleteOperation",
             "ManagedOperation");
 
-    /** Interfaces whose methods Spring calls on every bean that has them. */
+    /** Interfaces whose methods Spring calls on every bean that implements them. */
     private static final List<Class<?>> INTERFACES = List.of(
             InitializingBean.class,
             SmartInitializingSingleton.class,
@@ -67,8 +67,8 @@ final class UnguardedCalls {
     private static final Set<String> INFERRED = Set.of("close", "shutdown");
 
     /**
-     * Types by which a caller can stop what goes on after a method has returned. By their full names, since an application may
-     * have a class {@code Subscription} of its own.
+     * Return types that stand for work which outlives the call. Full names, because an application may have its own class
+     * {@code Subscription}.
      */
     private static final Set<String> HANDLES = Set.of(
             "io.reactivex.disposables.Disposable",
@@ -83,14 +83,14 @@ final class UnguardedCalls {
 
     private static final Set<String> ASYNC = Set.of("Async", "Asynchronous");
 
-    /** Methods by which a bean runs as a whole. Spring may call {@code stop} as it likes: that makes no second copy. */
+    /** The methods that run a bean as a whole. Spring may call {@code stop} at any time, because that makes no second copy. */
     static final Set<String> ENTRIES = Set.of("run", "start");
 
     /**
      * A call that Spring makes by itself.
      *
-     * @param why for which reason
-     * @param remedy how to do without it
+     * @param why why Spring makes the call
+     * @param remedy how to avoid the call
      */
     private record Call(String why, String remedy) {}
 
@@ -99,8 +99,8 @@ final class UnguardedCalls {
     /**
      * Checks a method that is a singleton.
      *
-     * @param definition of its bean, if there is one
-     * @throws SetupException if it takes a detour
+     * @param definition the definition of its bean, if there is one
+     * @throws SetupException if the method can run without Highlander
      */
     static void refuse(String origin, Method method, Class<?> type, @Nullable BeanDefinition definition) {
         refuseAsync(origin, method, type);
@@ -114,14 +114,14 @@ final class UnguardedCalls {
     /**
      * Checks a bean that is a singleton as a whole.
      *
-     * @param definition of the bean, if there is one
-     * @throws SetupException if it takes a detour
+     * @param definition the definition of the bean, if there is one
+     * @throws SetupException if the bean can run without Highlander
      */
     static void refuse(String origin, Class<?> type, @Nullable BeanDefinition definition) {
         MethodFilter entries = method -> ENTRIES.contains(method.getName());
         for (Method entry : MethodIntrospector.selectMethods(type, entries)) {
             refuseAsync(origin, entry, type);
-            // Highlander starts a lifecycle in place of Spring, and sees to it that Spring does not.
+            // Highlander starts a lifecycle bean itself. ChildFactory refuses one that Spring would start too.
             Stream<Class<?>> others = INTERFACES.stream().filter(each -> each != Lifecycle.class);
             refuseCall(origin, entry, call(entry, type, others, definition));
         }
@@ -150,7 +150,7 @@ final class UnguardedCalls {
     }
 
     private static Optional<Call> byAnnotation(Method method) {
-        boolean isSchedule = !Schedule.annotations(method).isEmpty(); // which runs where the key is held
+        boolean isSchedule = !Schedule.annotations(method).isEmpty(); // a schedule runs only on the holder
         return annotations(method).stream()
                 .filter(each -> {
                     String name = simpleName(each);
@@ -182,7 +182,7 @@ final class UnguardedCalls {
                 : Optional.empty();
     }
 
-    /** Names of private methods have their class before them in an application that was processed ahead of time. */
+    /** After ahead-of-time processing, the name of a private method is prefixed with its class. */
     private static boolean names(String @Nullable [] names, Method method) {
         return names != null
                 && Stream.of(names)
