@@ -38,17 +38,16 @@ public final class NodeTable<N, E, O, V> {
     /** The next state, and what the node did. */
     public record Step<O>(int next, O output) {}
 
-    private record History(int before, int event) {}
+    private record History<E>(int before, E event) {}
 
     private final Model<N, E, O, V> model;
-    private final Numbers<E> events = new Numbers<>();
     private final Map<Image.Bytes, Integer> numbers = new HashMap<>();
     private final List<V> views = new ArrayList<>();
-    private final List<@Nullable History> histories = new ArrayList<>();
+    private final List<@Nullable History<E>> histories = new ArrayList<>();
     /** Another history that leads to the same state, if one is known. */
-    private final List<@Nullable History> others = new ArrayList<>();
-
-    private final Map<History, Step<O>> steps = new HashMap<>();
+    private final List<@Nullable History<E>> others = new ArrayList<>();
+    /** The known steps from each state. */
+    private final List<Map<E, Step<O>>> steps = new ArrayList<>();
 
     /** The first states have the numbers from 0 on, and must differ. */
     public NodeTable(Model<N, E, O, V> model, int firsts) {
@@ -70,15 +69,20 @@ public final class NodeTable<N, E, O, V> {
         return views.get(state);
     }
 
+    /** Returns a new node in the given state. */
+    public N node(int state) {
+        return recreate(state, histories.get(state));
+    }
+
     /** What a node in that state does at an event. */
     public Step<O> step(int state, E event) {
-        History history = new History(state, events.of(event));
-        Step<O> known = steps.get(history);
+        Step<O> known = steps.get(state).get(event);
         if (known != null) {
             return known;
         }
+        History<E> history = new History<>(state, event);
         Step<O> step = after(state, histories.get(state), history);
-        History other = others.get(state);
+        History<E> other = others.get(state);
         if (other != null) {
             Step<O> same = after(state, other, history);
             if (!same.equals(step)) {
@@ -87,19 +91,19 @@ public final class NodeTable<N, E, O, V> {
                         + ". Something is missing in their images.");
             }
         }
-        steps.put(history, step);
+        steps.get(state).put(event, step);
         return step;
     }
 
-    private Step<O> after(int state, @Nullable History last, History next) {
+    private Step<O> after(int state, @Nullable History<E> last, History<E> next) {
         N node = recreate(state, last);
-        O output = model.on(node, events.get(next.event));
+        O output = model.on(node, next.event);
         return new Step<>(number(node, next), output);
     }
 
-    private N recreate(int state, @Nullable History last) {
+    private N recreate(int state, @Nullable History<E> last) {
         int first = state;
-        for (History each = last; each != null; each = histories.get(first)) {
+        for (History<E> each = last; each != null; each = histories.get(first)) {
             first = each.before;
         }
         N node = model.create(first);
@@ -109,16 +113,16 @@ public final class NodeTable<N, E, O, V> {
         return node;
     }
 
-    private List<E> eventsOf(@Nullable History last) {
+    private List<E> eventsOf(@Nullable History<E> last) {
         List<E> way = new ArrayList<>();
-        for (History each = last; each != null; each = histories.get(each.before)) {
-            way.add(events.get(each.event));
+        for (History<E> each = last; each != null; each = histories.get(each.before)) {
+            way.add(each.event);
         }
         Collections.reverse(way);
         return way;
     }
 
-    private int number(N node, @Nullable History history) {
+    private int number(N node, @Nullable History<E> history) {
         Image.Bytes image = new Image.Bytes(model.image(node));
         Integer known = numbers.putIfAbsent(image, views.size());
         if (known != null) {
@@ -130,6 +134,7 @@ public final class NodeTable<N, E, O, V> {
         views.add(model.view(node));
         histories.add(history);
         others.add(null);
+        steps.add(new HashMap<>());
         return views.size() - 1;
     }
 }

@@ -101,6 +101,15 @@ public final class Search<S> {
         return hash;
     }
 
+    /** A hash of numbers. */
+    public static long print(long[] numbers) {
+        long hash = 0x9E3779B97F4A7C15L;
+        for (long number : numbers) {
+            hash = mix(hash ^ number);
+        }
+        return hash;
+    }
+
     private static long mix(long bits) {
         long hash = bits * 0xBF58476D1CE4E5B9L;
         hash ^= hash >>> 29;
