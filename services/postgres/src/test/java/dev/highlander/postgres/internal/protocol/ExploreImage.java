@@ -1,22 +1,16 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.explore.Image;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.ListenAddress;
 import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.session.PostgresHold;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -30,8 +24,7 @@ import java.util.function.Predicate;
  * past are all the same. Numbers of holds and claims are written in the order in which they are met, since they are only
  * compared for being equal.
  */
-@SuppressWarnings({"EnumOrdinal", "OperatorPrecedence"}) // states are packed into bits
-final class ExploreImage {
+final class ExploreImage extends Image {
     /** How a field is written. */
     @FunctionalInterface
     private interface Rule {
@@ -152,28 +145,6 @@ final class ExploreImage {
         return state.equals("STOPPING") || state.equals("STUCK");
     }
 
-    // How to read.
-
-    private record Read(Field field, Rule rule) {}
-
-    private static final Map<Class<?>, List<Read>> READS = new HashMap<>();
-
-    private static List<Read> readsOf(Class<?> type) {
-        return READS.computeIfAbsent(type, t -> {
-            List<Read> reads = new ArrayList<>();
-            for (Class<?> c = t; c != Object.class; c = c.getSuperclass()) {
-                for (Field field : c.getDeclaredFields()) {
-                    Rule rule = RULES.getOrDefault(c.getSimpleName() + "." + field.getName(), PLAIN);
-                    if (!Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && rule != SKIP) {
-                        field.setAccessible(true);
-                        reads.add(new Read(field, rule));
-                    }
-                }
-            }
-            return reads;
-        });
-    }
-
     private static Object get(Object owner, String name) {
         for (Class<?> c = owner.getClass(); c != Object.class; c = c.getSuperclass()) {
             for (Field field : c.getDeclaredFields()) {
@@ -184,7 +155,7 @@ final class ExploreImage {
             }
         }
         throw new IllegalArgumentException(
-                owner.getClass() + " has no field " + name + " any more: mend the rules of ExploreImage.");
+                owner.getClass() + " has no field " + name + " any more. Update the rules of ExploreImage.");
     }
 
     private static Object get(Object owner, Field field) {
@@ -195,17 +166,12 @@ final class ExploreImage {
         }
     }
 
-    // Writing.
-
     private final long now;
     private final long step;
     private final long longAgo;
     private final long lease;
-    private final IdentityHashMap<Object, Integer> met = new IdentityHashMap<>();
     private final Map<Long, Integer> claims = new HashMap<>();
     private final Map<Long, Integer> holds = new HashMap<>();
-    private byte[] bytes = new byte[256];
-    private int length;
 
     private ExploreImage(long now, ExploreConfig config) {
         Lease lease = config.lease();
@@ -218,54 +184,23 @@ final class ExploreImage {
     static byte[] of(ExploreNode node, ExploreConfig config) {
         ExploreImage image = new ExploreImage(node.now(), config);
         image.any(node);
-        return Arrays.copyOf(image.bytes, image.length);
+        return image.bytes();
     }
 
-    private void write(long value) {
-        if (length + 10 > bytes.length) {
-            bytes = Arrays.copyOf(bytes, 2 * bytes.length);
-        }
-        long left = (value << 1) ^ (value >> 63);
-        while ((left & ~0x7FL) != 0) {
-            bytes[length++] = (byte) (left | 0x80);
-            left >>>= 7;
-        }
-        bytes[length++] = (byte) left;
+    @Override
+    protected void field(String name, Object owner, Object value) {
+        RULES.getOrDefault(name, PLAIN).write(this, owner, value);
     }
 
     private void due(long at) {
         write(at <= now ? 0 : at == Long.MAX_VALUE ? -1 : (at - now + step - 1) / step);
     }
 
-    private void any(Object value) {
-        if (value == null) {
-            write(-1);
-        } else if (value instanceof Long number) {
+    @Override
+    protected void any(Object value) {
+        if (value instanceof Long number) {
             number(number);
-        } else if (value instanceof Integer || value instanceof Short || value instanceof Byte) {
-            write(((Number) value).longValue());
-        } else if (value instanceof Boolean truth) {
-            write(truth ? 1 : 0);
-        } else if (value instanceof Enum<?> one) {
-            write(one.ordinal());
-        } else if (value instanceof String text) {
-            byte[] raw = text.getBytes(StandardCharsets.UTF_8);
-            write(raw.length);
-            for (byte b : raw) {
-                write(b);
-            }
-        } else if (value instanceof Collection<?> many) {
-            write(many.size());
-            many.forEach(this::any);
-        } else if (value instanceof Map<?, ?> map) {
-            write(map.size());
-            map.forEach((key, one) -> {
-                any(key);
-                any(one);
-            });
-        } else if (value instanceof Optional<?> optional) {
-            any(optional.orElse(null));
-        } else if (value instanceof java.util.OptionalLong optional) {
+        } else if (value instanceof OptionalLong optional) {
             write(optional.orElse(-1));
         } else if (value instanceof AtomicBoolean truth) {
             write(truth.get() ? 1 : 0);
@@ -276,7 +211,7 @@ final class ExploreImage {
         } else if (value instanceof LockId || value instanceof Key || value instanceof Lease) {
             write(0); // there is one
         } else {
-            object(value);
+            super.any(value);
         }
     }
 
@@ -287,26 +222,6 @@ final class ExploreImage {
             write(Math.max(longAgo, value - now) * 2 + 1);
         } else {
             write(claims.computeIfAbsent(value, number -> claims.size()) * 2L);
-        }
-    }
-
-    private void object(Object value) {
-        Class<?> type = value.getClass();
-        if (!type.getName().startsWith("dev.highlander.") || type.isHidden()) {
-            throw new IllegalStateException("Nothing is known about how to write " + type.getName()
-                    + ": add a rule to ExploreImage for the field that has it.");
-        }
-        if (!type.isRecord()) {
-            Integer before = met.putIfAbsent(value, met.size());
-            if (before != null) {
-                write(before);
-                return;
-            }
-            write(-2);
-        }
-        write(type.getName().hashCode());
-        for (Read read : readsOf(type)) {
-            read.rule.write(this, value, get(value, read.field));
         }
     }
 }

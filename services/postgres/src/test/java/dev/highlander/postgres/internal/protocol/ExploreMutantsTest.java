@@ -55,10 +55,10 @@ class ExploreMutantsTest {
                 "Exploration, %s: %s, found after %d states, %d moves away (%s), %.1f s%n",
                 mutant,
                 outcome.violation(),
-                outcome.states(),
-                outcome.depth(),
+                outcome.found().states(),
+                outcome.found().depth(),
                 mutant.config().account(),
-                outcome.seconds());
+                outcome.found().seconds());
         if (Boolean.getBoolean("explore.show")) {
             System.out.println(outcome.account());
         }

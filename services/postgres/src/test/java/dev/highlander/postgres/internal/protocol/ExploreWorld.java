@@ -1,12 +1,13 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.State;
+import dev.highlander.explore.NodeTable;
 import dev.highlander.postgres.internal.protocol.ExploreConfig.Fault;
 import dev.highlander.postgres.internal.protocol.ExploreConfig.Promise;
 import dev.highlander.postgres.internal.protocol.ExploreConfig.Way;
 import dev.highlander.postgres.internal.protocol.ExploreNode.Talk;
 import dev.highlander.postgres.internal.protocol.ExploreTable.Kind;
-import dev.highlander.postgres.internal.protocol.ExploreTable.Step;
+import dev.highlander.postgres.internal.protocol.ExploreTable.Output;
 import dev.highlander.postgres.internal.protocol.ExploreTable.View;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
 import java.util.ArrayList;
@@ -364,7 +365,8 @@ final class ExploreWorld extends ExploreState {
 
     /** A node does something. */
     private void local(int node, int event) {
-        Step step = table.step(local(node), event);
+        NodeTable.Step<Output> after = table.step(local(node), event);
+        Output step = after.output();
         if (tracing != null) {
             table.said(local(node), event).forEach(line -> tracing.add(name(node) + ": " + line));
         }
@@ -380,7 +382,7 @@ final class ExploreWorld extends ExploreState {
         if (step.hungUp() || step.halted()) {
             abandon(node);
         }
-        s[node] = s[node] & ~0xFFFFFFFFL | step.next();
+        s[node] = s[node] & ~0xFFFFFFFFL | after.next();
         if (step.halted()) {
             died(node);
             s[node] = 0;
