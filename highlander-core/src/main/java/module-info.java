@@ -14,4 +14,9 @@ module dev.highlander.core {
             dev.highlander.postgres,
             dev.highlander.spring;
     exports dev.highlander.time;
+
+    uses dev.highlander.spi.LockServiceProvider;
+
+    provides dev.highlander.spi.LockServiceProvider with
+            dev.highlander.internal.files.FileProvider;
 }

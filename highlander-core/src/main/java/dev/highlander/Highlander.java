@@ -4,11 +4,18 @@ import dev.highlander.OpenSingletons.Closer;
 import dev.highlander.Restarting.Intensity;
 import dev.highlander.SingletonMachine.Policy;
 import dev.highlander.SingletonMachine.Restarts;
+import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
+import dev.highlander.lock.StuckChildException;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.LockServices;
+import dev.highlander.spi.Visitors;
 import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.supervisor.ChildSpec;
@@ -21,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -29,19 +37,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs children once among all the processes that share a lock service.
+ * Runs each child on one node at a time, among all processes that share a lock service.
  *
  * <pre>{@code
- * try (Locks locks = PostgresLocks.connect(url)) {
- *     Singleton relay = Highlander.with(locks).run("mail-relay", term -> mailRelay.loop(term));
- *     relay.closed().toCompletableFuture().join();
+ * try (Highlander highlander = Highlander.connect(url)) {
+ *     highlander.run("mail-relay", term -> mailRelay.loop(term)).await();
  * }
  * }</pre>
  *
  * <p>Immutable and safe for use by many threads; make one for each lock service. Methods that change a setting, such as {@link
  * #backoff}, return a copy that has it.
  */
-public final class Highlander {
+public final class Highlander implements AutoCloseable {
     /** The shortest lease for which {@link WhenStuck#HALT} is accepted: halting a JVM can itself take seconds. */
     public static final Duration SHORTEST_LEASE_TO_HALT = Duration.ofSeconds(5);
 
@@ -69,6 +76,7 @@ public final class Highlander {
 
         Placement placement = Placement.ANYWHERE;
         boolean closedByShutdownHook = true;
+        boolean ownsLocks;
         JvmHalt halt = JvmHalt.real();
         DoubleSupplier random = () -> ThreadLocalRandom.current().nextDouble();
 
@@ -87,7 +95,29 @@ public final class Highlander {
         this.control = control;
     }
 
-    /** On that lock service, which stays yours to close. */
+    /**
+     * Connects to the lock service at {@code url}. Returns at once, whether it can be reached or not. {@link #close()} disconnects.
+     *
+     * <ul>
+     *   <li>{@code postgres://user@host/database} or {@code jdbc:postgresql://host/database}: advisory locks, with highlander-postgres
+     *   <li>any other JDBC URL, such as {@code jdbc:mysql://host/database}: tables, with highlander-jdbc
+     *   <li>{@code cluster://name?peers=host:7800}: a peer cluster, with highlander-cluster
+     *   <li>{@code file:///directory}: lock files of this machine
+     * </ul>
+     *
+     * @throws IllegalArgumentException if the URL is wrong, or if the class path has no lock service for it
+     */
+    public static Highlander connect(String url) {
+        return connect(LockSettings.of(url));
+    }
+
+    /** Does what {@link #connect(String)} does, with a namespace, a lease or other settings. */
+    public static Highlander connect(LockSettings settings) {
+        Locks locks = LockServices.of(Context.PLAIN).find(settings).open(settings);
+        return with(locks).with(changed -> changed.ownsLocks = true);
+    }
+
+    /** Uses locks that you have opened, and that stay yours to close. */
     public static Highlander with(Locks locks) {
         Objects.requireNonNull(locks, "locks");
         Settings settings = new Settings();
@@ -373,13 +403,13 @@ public final class Highlander {
         return start(task(key, task));
     }
 
-    /** Runs {@code child} once, under the key that is its id. */
+    /** Runs {@code child} on one node at a time, under the key that is its id. */
     public Singleton start(ChildSpec child) {
         return start(keyOf(child), child);
     }
 
     /**
-     * Runs {@code child} once, under {@code key}: here, when this node is granted the key. Returns at once, whether the
+     * Runs {@code child} on one node at a time, under {@code key}: here, when this node is granted the key. Returns at once, whether the
      * lock service can be reached or not. A child that ends by itself is restarted as its spec says, after a wait in which
      * any node may take over; losses and outages are no failures and never end it.
      *
@@ -397,14 +427,14 @@ public final class Highlander {
         return open(key, child, restarts, Closer.HOOK);
     }
 
-    /** {@code child}, to be run once under the key that is its id, as a child of a supervisor of yours. */
+    /** Wraps {@code child} to run on one node at a time under the key that is its id, as a child of a supervisor of yours. */
     @CheckReturnValue
     public ChildSpec wrap(ChildSpec child) {
         return wrap(keyOf(child), child);
     }
 
     /**
-     * {@code child}, to be run once under {@code key}, as a child of a supervisor of yours: the supervisor starts it on
+     * Wraps {@code child} to run on one node at a time under {@code key}, as a child of a supervisor of yours: the supervisor starts it on
      * every node, and it runs on one. It ends when the child ends by itself, and the supervisor decides what then; but see
      * {@link #restartInPlace} and {@link #standAside}.
      *
@@ -429,6 +459,57 @@ public final class Highlander {
                 .filter(runner -> runner.state() != State.CLOSED) // it leaves a moment later
                 .<Singleton>map(OpenSingleton::new)
                 .toList();
+    }
+
+    /** The locks that this uses. */
+    public Locks locks() {
+        return locks;
+    }
+
+    /**
+     * Asks the lock service which node holds each key of the namespace, and what is drained or paused. Blocks for the answers of
+     * other nodes.
+     *
+     * @throws LocksUnavailableException if the lock service can't be asked
+     * @throws UnsupportedOperationException if it has no {@linkplain Locks#keyDirectory() directory of keys}
+     */
+    public Status status() throws InterruptedException {
+        return new Status(
+                StatusReader.withoutLookAlikes(Visitors.keyDirectory(locks).read()), StatusReader.standstills(locks));
+    }
+
+    /**
+     * Closes all {@link #singletons()} and waits for their children. Then closes the locks, if {@link #connect} has opened them.
+     * Idempotent. A child or a listener that calls this only begins it. Close a supervisor with {@linkplain #wrap wrapped} children
+     * first, or it will try to restart them.
+     *
+     * @throws StuckChildException if a child ignores its kill: its key is not released
+     */
+    @Override
+    public void close() {
+        List<OpenSingleton> open =
+                control.open().stream().map(OpenSingleton::new).toList();
+        open.forEach(OpenSingleton::beginToClose);
+        StuckChildException stuck = null;
+        CompletableFuture<?> closed = CompletableFuture.completedFuture(null);
+        for (OpenSingleton singleton : open) {
+            try {
+                singleton.close();
+                if (singleton.state() != State.CLOSED) { // The caller is its child or a listener.
+                    closed = CompletableFuture.allOf(closed, singleton.closed().toCompletableFuture());
+                }
+            } catch (StuckChildException e) {
+                stuck = e;
+            }
+        }
+        if (settings.ownsLocks && closed.isDone()) {
+            locks.close();
+        } else if (settings.ownsLocks) {
+            var unused = closed.thenRun(locks::close);
+        }
+        if (stuck != null) {
+            throw stuck;
+        }
     }
 
     /** A loop or a job that is handed its term. */

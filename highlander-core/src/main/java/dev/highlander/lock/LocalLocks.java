@@ -28,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -255,7 +256,25 @@ public final class LocalLocks implements Locks {
                         () -> LockFile.of(directory, namespace, one).holding().map(LockRecord::holder)));
     }
 
-    /** All keys of this namespace, and all numbers, that are held now by a process that uses this directory. */
+    /** Lists the keys of this namespace, and all numbers, that a process holds in this directory. */
+    @Override
+    public Optional<KeyDirectory> keyDirectory() {
+        return Optional.of(() -> {
+            try {
+                return ask(this::list).toCompletableFuture().get().stream()
+                        .map(holding -> KeyDirectory.Entry.held(holding.key(), holding.holder()))
+                        .toList();
+            } catch (ExecutionException e) {
+                throw new LocksUnavailableException(
+                        "The lock files can't be read: " + e.getCause() + ". Check their permissions and their disk.",
+                        e.getCause());
+            }
+        });
+    }
+
+    /**
+     * Lists the keys of this namespace, and all numbers, that a process holds in this directory.
+     */
     public CompletionStage<List<Holding>> holders() {
         return ask(this::list);
     }

@@ -64,6 +64,11 @@ public interface Locks extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Lists who holds and who wants each key. Empty if this service can't, as by this default. */
+    default Optional<KeyDirectory> keyDirectory() {
+        return Optional.empty();
+    }
+
     /** The node that claims here. */
     Node node();
 

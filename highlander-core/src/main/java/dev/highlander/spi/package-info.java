@@ -1,16 +1,16 @@
 /**
- * The common parts of Highlander's lock services. Only its own modules may use this package, so it is free to change.
+ * The interface for lock services, and the parts that they share. <b>This package is not stable yet</b>: a minor version may change
+ * it. Programs that only use a lock service do not need it.
  *
- * <p>A lock service with a server consists of
+ * <p>A lock service consists of
  *
  * <ul>
- *   <li>a class that implements {@link dev.highlander.lock.Locks}. It uses {@link dev.highlander.lock.LookAlikes} for
- *       claims, {@link dev.highlander.spi.Conditions} for its condition, and {@link
- *       dev.highlander.spi.Closing} for its close;
+ *   <li>a {@link dev.highlander.spi.LockServiceProvider}, which turns a URL into a {@link dev.highlander.spi.LockService};
+ *   <li>a class that implements {@link dev.highlander.lock.Locks}. It uses {@link dev.highlander.lock.LookAlikes} for claims, {@link
+ *       dev.highlander.spi.Conditions} for its condition, and {@link dev.highlander.spi.Closing} for its close;
  *   <li>a protocol, which decides without threads, I/O and clocks when a key is held, startable and lost;
- *   <li>a thread that talks to the server. Before each request it takes {@link dev.highlander.spi.Sent#now}, from
- *       which trust counts. It tells claimants through {@link dev.highlander.spi.Claimants}, or through a {@link
- *       dev.highlander.spi.ServiceHold} for each granted key.
+ *   <li>a thread that talks to the server. Before each request it takes {@link dev.highlander.spi.Sent#now}, from which trust
+ *       counts. It tells claimants through {@link dev.highlander.spi.Claimants}.
  * </ul>
  */
 @NullMarked

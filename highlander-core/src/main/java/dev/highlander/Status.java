@@ -1,0 +1,41 @@
+package dev.highlander;
+
+import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.LockServices;
+import java.util.List;
+
+/**
+ * The state of all keys of a namespace, in the same form for every lock service. A node gets it from {@link Highlander#status()}.
+ *
+ * @param keys the keys that some node holds or waits for, sorted by key
+ * @param standstills the nodes that are drained and the keys that are paused
+ */
+public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills) {
+    public Status {
+        keys = List.copyOf(keys);
+        standstills = List.copyOf(standstills);
+    }
+
+    /** Does what {@link #of(LockSettings)} does, for the default namespace. */
+    public static Status of(String url) throws InterruptedException {
+        return of(LockSettings.of(url));
+    }
+
+    /**
+     * Asks a lock service for its status, from a program that is not one of its nodes. Blocks.
+     *
+     * @throws IllegalArgumentException if the URL or a setting is wrong
+     * @throws LocksUnavailableException if the lock service can't be asked
+     * @throws UnsupportedOperationException if it can't list its keys
+     */
+    public static Status of(LockSettings settings) throws InterruptedException {
+        LockService service = LockServices.of(Context.PLAIN).find(settings);
+        return new Status(
+                StatusReader.withoutLookAlikes(service.keyDirectory().read()), StatusReader.standstills(service));
+    }
+}

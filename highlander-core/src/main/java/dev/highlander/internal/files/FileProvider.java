@@ -1,0 +1,65 @@
+package dev.highlander.internal.files;
+
+import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider;
+import dev.highlander.spi.ServiceUrl;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.Set;
+
+/** Provides lock files: {@code file:///directory}, or {@code file:} for a directory of this user's own. */
+public final class FileProvider implements LockServiceProvider {
+    private static final String EXAMPLE = "file:///var/lock/app";
+
+    /** Called by the service loader. */
+    public FileProvider() {}
+
+    @Override
+    public String name() {
+        return "file";
+    }
+
+    @Override
+    public String example() {
+        return EXAMPLE;
+    }
+
+    @Override
+    public Set<String> settings() {
+        return Set.of("directory");
+    }
+
+    @Override
+    public LockService configure(LockSettings settings, Context context) {
+        ServiceUrl url = ServiceUrl.of(settings, this);
+        String path = path(url.location());
+        String beside = url.get("directory").orElse(path);
+        if (!path.isEmpty() && !Path.of(path).equals(Path.of(beside))) {
+            throw new IllegalArgumentException("The URL names the directory " + path + ", and a setting names " + beside
+                    + ". Give only one of them.");
+        }
+        if (beside.isBlank() && url.get("directory").isPresent()) {
+            throw url.invalid("directory", "the directory of the lock files, or leave the setting out");
+        }
+        return new FileService(settings.namespace(), beside.isEmpty() ? null : Path.of(beside));
+    }
+
+    /** Refuses two common mistakes, with which each working directory would get lock files of its own. */
+    private static String path(String location) {
+        String path = location;
+        if (location.startsWith("//")) {
+            path = location.substring(location.startsWith("//localhost/") ? "//localhost".length() : 2);
+            if (!path.isEmpty() && !path.startsWith("/")) {
+                throw new IllegalArgumentException(
+                        "The URL of the lock files has two slashes, so it names a host. Write"
+                                + " three before an absolute path, as in " + EXAMPLE + ".");
+            }
+        }
+        if (path.startsWith("~")) {
+            throw new IllegalArgumentException(
+                    "The URL of the lock files begins with ~, which only a shell expands. Write the whole path.");
+        }
+        return File.separatorChar == '\\' ? path.replaceFirst("^/(?=[A-Za-z]:)", "") : path;
+    }
+}

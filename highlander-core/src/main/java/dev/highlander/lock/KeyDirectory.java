@@ -1,0 +1,51 @@
+package dev.highlander.lock;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Lists the keys of a namespace that some node holds or waits for. Its methods block. */
+@FunctionalInterface
+public interface KeyDirectory {
+    /**
+     * Asks the lock service for all such keys.
+     *
+     * @throws LocksUnavailableException if the lock service can't be asked
+     */
+    List<Entry> read() throws InterruptedException;
+
+    /** Does the same for a caller that asks again soon. It may show a holder as silent that {@link #read} would wait for. */
+    default List<Entry> glance() throws InterruptedException {
+        return read();
+    }
+
+    /** How a key is held. */
+    enum State {
+        /** The holder says that it may run its child. */
+        RUNNING,
+        /** The holder does not run its child yet, or stops it, or the lock service knows only that it holds the key. */
+        HELD,
+        /** The holder does not answer. It is frozen, unreachable or busy. */
+        SILENT,
+        /** Nodes wait for the key, and no node holds it. */
+        WANTED
+    }
+
+    /**
+     * One key. A key that is held on several sides of a split has an entry for each holder.
+     *
+     * @param key the key. A lock service that knows only the number of a text gives that number
+     * @param state how the key is held
+     * @param holder the holder, if there is one and it is known
+     * @param waiting the names of the nodes that wait for the key; absent if the lock service does not know them
+     */
+    record Entry(Key key, State state, Optional<Holder> holder, Optional<List<String>> waiting) {
+        public Entry {
+            waiting = waiting.map(List::copyOf);
+        }
+
+        /** Returns the entry of a lock service that knows only the holder. */
+        public static Entry held(Key key, Holder holder) {
+            return new Entry(key, State.HELD, Optional.of(holder), Optional.empty());
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package dev.highlander.spi;
+
+import dev.highlander.lock.Bounds.Mishap;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.Lease;
+import dev.highlander.time.DurationText;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The guarantee of a lock service in words, as {@code highlander explain} prints it for a command. This class derives the words from
+ * the guarantee alone. A lock service overrides those that it knows better.
+ */
+public class Explanation {
+    /** An assumption of every lock service that gives up on a silent node. */
+    protected static final String COMMAND_DIES =
+            "The command dies when it is killed, and does not hide from its guard.";
+
+    private final Guarantee guarantee;
+    private final Stop stop;
+
+    /**
+     * How the command is stopped.
+     *
+     * @param grace how long it may take when it is told to stop
+     * @param killedOnLoss whether it has no grace when its key is lost
+     * @param listens whether its guard answers other nodes, so that they can tell when it has died
+     */
+    public record Stop(Duration grace, boolean killedOnLoss, boolean listens) {
+        /** The grace when the key is lost, which the lease limits. */
+        public Duration graceOnLoss(Lease lease) {
+            Duration budget = Duration.ofNanos(lease.stopBudget());
+            return killedOnLoss ? Duration.ZERO : grace.compareTo(budget) < 0 ? grace : budget;
+        }
+    }
+
+    /**
+     * One mishap of the node that runs the command.
+     *
+     * @param id its name in JSON
+     * @param what the mishap, as a sentence without a full stop
+     * @param copy the fate of the command on that node
+     * @param next when another node starts the command
+     * @param mishap the bound that applies
+     */
+    public record Case(String id, String what, String copy, String next, Mishap mishap) {}
+
+    public Explanation(Guarantee guarantee, Stop stop) {
+        this.guarantee = guarantee;
+        this.stop = stop;
+    }
+
+    /** Writes a limit in words, rounded up so that it is still a limit. */
+    public static String atMost(Duration limit) {
+        long millis = limit.plusNanos(999_999).toMillis();
+        long unit = millis < 1_000 ? 1 : millis < 60_000 ? 100 : millis < 3_600_000 ? 1_000 : 60_000;
+        return DurationText.of(Duration.ofMillis((millis + unit - 1) / unit * unit));
+    }
+
+    public final Guarantee guarantee() {
+        return guarantee;
+    }
+
+    public final Stop stop() {
+        return stop;
+    }
+
+    /** The longest time until the next copy starts, in words. */
+    protected final String takeover(Mishap mishap) {
+        return guarantee.bounds().takeoverAfter(mishap).map(Explanation::atMost).orElse("not bounded");
+    }
+
+    /** The case of a node that is stopped cleanly. */
+    protected final Case cleanStop(String what, String next) {
+        return new Case("cleanStop", what, "told to stop; killed after " + atMost(stop.grace), next, Mishap.CLEAN_STOP);
+    }
+
+    /** The case of a process that is killed. */
+    protected final Case crash(String next) {
+        return new Case("crash", "Its process is killed", "killed by the guard", next, Mishap.CRASH);
+    }
+
+    /** The case of a frozen process, under a lease. */
+    protected final Case hang(String next) {
+        return new Case(
+                "hang",
+                "Its process or machine is frozen",
+                "killed by the guard at the end of the lease, or when the machine resumes",
+                next,
+                Mishap.HANG);
+    }
+
+    /** The case of a frozen process whose hold can't be lost. */
+    protected final Case frozenWithoutLease() {
+        return new Case(
+                "hang",
+                "Its process is frozen",
+                "goes on, and holds the key",
+                "never, until it resumes or is killed",
+                Mishap.HANG);
+    }
+
+    /** The name of the server within a sentence, with its article. */
+    protected String server() {
+        return "the lock service";
+    }
+
+    /** A remark that follows the length of the lease. */
+    public String afterLease() {
+        return "";
+    }
+
+    /** A remark that follows "One copy of the command while all is well". */
+    public String afterOneCopy() {
+        return guarantee.lease().isEmpty() ? "" : ", none while " + server() + " is out of reach";
+    }
+
+    /** A remark that follows the worst overlap. */
+    public String afterOverlap() {
+        return "";
+    }
+
+    /** The mishaps that this lock service can have. */
+    public List<Case> cases() {
+        List<Case> cases = new ArrayList<>();
+        cases.add(cleanStop("It is stopped", takeover(Mishap.CLEAN_STOP) + " after it has ended"));
+        cases.add(crash(takeover(Mishap.CRASH)));
+        if (guarantee.lease().isEmpty()) {
+            cases.add(frozenWithoutLease());
+            return cases;
+        }
+        String onLoss = stop.killedOnLoss
+                ? "killed before the lease ends"
+                : "told to stop, killed after "
+                        + atMost(stop.graceOnLoss(guarantee.lease().orElseThrow())) + ", dead before the lease ends";
+        cases.add(hang(takeover(Mishap.HANG)));
+        cases.add(new Case(
+                "partition", "It is cut off from " + server(), onLoss, takeover(Mishap.PARTITION), Mishap.PARTITION));
+        if (guarantee.bounds().takeoverAfter(Mishap.RESTART).isPresent()) {
+            cases.add(new Case(
+                    "restart",
+                    Character.toUpperCase(server().charAt(0)) + server().substring(1)
+                            + " restarts, or another server takes its place",
+                    onLoss,
+                    takeover(Mishap.RESTART) + " after it can be reached again",
+                    Mishap.RESTART));
+        }
+        return cases;
+    }
+
+    /** The connections and the load of one node, a sentence each. */
+    public List<String> costs() {
+        return List.of();
+    }
+
+    /** The conditions of the guarantee, a sentence each. */
+    public List<String> assumptions() {
+        return List.of(COMMAND_DIES);
+    }
+
+    /** Says why another node might not start within {@code limit}, and what to change. Empty if one does. */
+    public Optional<String> tooSlowFor(Duration limit) {
+        Optional<Duration> silent = guarantee.bounds().takeoverAfter(Mishap.HANG);
+        if (silent.isEmpty()) {
+            return Optional.of(
+                    "here nobody takes over from a process that is frozen, however long. Leave it out, or keep"
+                            + " the key in a database.");
+        }
+        return silent.filter(worst -> worst.compareTo(limit) > 0)
+                .map(worst -> atMost(worst) + " until a silent node is given up ≤ " + atMost(limit)
+                        + " does not hold. Allow more time, or give a shorter --lease.");
+    }
+
+    /** Further fields of the explanation in JSON. */
+    public Map<String, @Nullable Object> facts() {
+        Map<String, @Nullable Object> facts = new LinkedHashMap<>();
+        facts.put(
+                "settleMillis",
+                guarantee
+                        .lease()
+                        .filter(lease -> guarantee.neverTwo())
+                        .map(lease -> Duration.ofNanos(lease.settle()).toMillis())
+                        .orElse(null));
+        return facts;
+    }
+}

@@ -1,0 +1,109 @@
+package dev.highlander.spi;
+
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Node;
+import dev.highlander.lock.Notes;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One namespace of the lock service at one URL. It holds no resources itself. Its {@code toString()} names it for people, without
+ * secrets: "Postgres at db.example", for example.
+ *
+ * <p>It serves nodes by {@link #open}, and <em>visitors</em> by {@link #keyDirectory}, {@link #notes} and {@link #visit}. A visitor is
+ * a program that claims nothing, such as {@code highlander status}. By default, a visitor connects as a node for a moment. Its
+ * calls block, and throw {@link LocksUnavailableException} if the lock service can't be asked.
+ */
+public interface LockService {
+    /**
+     * Connects a node. Returns at once, whether the lock service can be reached or not.
+     *
+     * @throws IllegalArgumentException if the settings contradict each other or the lease
+     */
+    Locks open(Node node, Lease lease);
+
+    /** Connects with the node and the lease of {@code settings}, or with their defaults. */
+    default Locks open(LockSettings settings) {
+        return open(settings.node().orElseGet(Node::here), settings.lease().orElse(defaultLease()));
+    }
+
+    /** The lease of a node that is given none. */
+    default Lease defaultLease() {
+        return Lease.DEFAULT;
+    }
+
+    /**
+     * The guarantee for a node with this lease. Does not connect.
+     *
+     * @throws IllegalArgumentException if the settings contradict each other or the lease
+     */
+    Guarantee guarantee(Lease lease);
+
+    /**
+     * The guarantee in words. By default, they follow from its {@linkplain Guarantee#bounds() bounds}.
+     *
+     * @param connected a node that has connected, and so may know more than the settings say
+     */
+    default Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
+        return new Explanation(connected.map(Locks::guarantee).orElseGet(() -> guarantee(lease)), stop);
+    }
+
+    /** Whether the URL contains a password. The command line refuses such a URL where other users can read it. */
+    default boolean urlHasSecret() {
+        return false;
+    }
+
+    /** Whether the nodes themselves keep the keys, so that a node that only tries the connection would count for their quorum. */
+    default boolean isPeerToPeer() {
+        return false;
+    }
+
+    /**
+     * Lists the keys for a visitor. One directory may be read many times.
+     *
+     * <p>Reading throws {@link UnsupportedOperationException} if the nodes have no {@link Locks#keyDirectory()}.
+     */
+    default KeyDirectory keyDirectory() {
+        return () -> {
+            try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
+                return Visitors.keyDirectory(locks).read();
+            }
+        };
+    }
+
+    /** Reads all {@linkplain Notes notes} for a visitor, by their ids. Empty if this lock service keeps none. */
+    default Optional<Map<String, String>> notes() throws InterruptedException {
+        try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
+            return Visitors.notes(locks);
+        }
+    }
+
+    /**
+     * Lets a visitor exchange messages with the nodes.
+     *
+     * @throws UnsupportedOperationException if the nodes have no {@link Locks#messages()}
+     */
+    default <T> T visit(Visit<T> visit) throws InterruptedException {
+        try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
+            return visit.with(Visitors.messages(locks), locks.notes(), Duration.ofSeconds(2));
+        }
+    }
+
+    /**
+     * An exchange of messages with the nodes.
+     *
+     * @param <T> its result
+     */
+    @FunctionalInterface
+    interface Visit<T> {
+        /** The arguments work until this returns. {@code patience} is how long a node's answer may take. */
+        T with(Messages nodes, Optional<Notes> notes, Duration patience) throws InterruptedException;
+    }
+}

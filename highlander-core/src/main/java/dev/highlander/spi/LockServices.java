@@ -1,0 +1,137 @@
+package dev.highlander.spi;
+
+import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.LockServiceProvider.Context;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The lock services that a program has on its class path or module path. All front ends find a provider here. */
+public final class LockServices {
+    /** A class loader that can't read its resources fails in the same way at each attempt. */
+    private static final int MOST_FAILURES = 10;
+
+    private final Context context;
+    private final List<LockServiceProvider> providers = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
+
+    private LockServices(Context context) {
+        this.context = context;
+    }
+
+    /** Loads all providers. One that can't be loaded is named in the message about a URL that no other one accepts. */
+    public static LockServices of(Context context) {
+        LockServices services = new LockServices(context);
+        Iterator<LockServiceProvider> found = ServiceLoader.load(LockServiceProvider.class, context.classLoader())
+                .iterator();
+        while (services.failures.size() < MOST_FAILURES) {
+            try {
+                if (!found.hasNext()) {
+                    break;
+                }
+                services.providers.add(found.next());
+            } catch (ServiceConfigurationError | LinkageError e) {
+                services.failures.add(e.getMessage() + (e.getCause() == null ? "" : " (" + e.getCause() + ")"));
+            }
+        }
+        return services;
+    }
+
+    /**
+     * Returns the lock service at the URL of {@code settings}. Does not connect.
+     *
+     * @throws IllegalArgumentException if no provider accepts the URL, or if the URL or a setting is wrong
+     */
+    public LockService find(LockSettings settings) {
+        return configure(provider(settings.url()), settings);
+    }
+
+    /**
+     * Returns the provider that accepts {@code url}.
+     *
+     * @throws IllegalArgumentException if there is none, or more than one
+     */
+    public LockServiceProvider provider(String url) {
+        return accepting(url).orElseThrow(() -> new IllegalArgumentException(unknown(url)));
+    }
+
+    /**
+     * Returns the provider that accepts {@code url}, if there is one.
+     *
+     * @throws IllegalArgumentException if there are several. Nodes that chose by the order of their jars might not exclude each other
+     */
+    public Optional<LockServiceProvider> accepting(String url) {
+        LockServiceProvider found = null;
+        for (LockServiceProvider provider : providers) {
+            if (provider.accepts(url)) {
+                if (found != null) {
+                    throw new IllegalArgumentException("Two lock services accept this URL: "
+                            + found.getClass().getName() + " and "
+                            + provider.getClass().getName() + ". Remove the jar of one.");
+                }
+                found = provider;
+            }
+        }
+        return Optional.ofNullable(found);
+    }
+
+    /** Returns the provider with that {@linkplain LockServiceProvider#name() name}, if there is one. */
+    public Optional<LockServiceProvider> named(String name) {
+        for (LockServiceProvider provider : providers) {
+            if (provider.name().equals(name)) {
+                return Optional.of(provider);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the lock service of that provider. Does not connect.
+     *
+     * @throws IllegalArgumentException if the URL or a setting is wrong
+     */
+    public LockService configure(LockServiceProvider provider, LockSettings settings) {
+        for (String name : settings.values().keySet()) {
+            if (!provider.settings().contains(name)) {
+                throw new IllegalArgumentException(ServiceUrl.unknownSetting(provider, name));
+            }
+        }
+        return provider.configure(settings, context);
+    }
+
+    /** Quotes only the scheme, because the rest of a URL may contain a password. */
+    private String unknown(String url) {
+        Set<String> examples = new TreeSet<>();
+        providers.forEach(provider -> examples.add(provider.example()));
+        String known = examples.isEmpty()
+                ? "use a class path that has the files META-INF/services of Highlander's jars, merged"
+                : "write a URL such as " + String.join(" or ", examples);
+        Matcher scheme = Pattern.compile("(?i)(jdbc:)?[a-z][a-z0-9+.-]{0,30}:").matcher(url);
+        if (!scheme.lookingAt()) {
+            String fault = url.isEmpty()
+                    ? "is empty"
+                    : url.startsWith("\"") || url.startsWith("'")
+                            ? "is in quotes, which became part of it"
+                            : "has no scheme";
+            return "The URL of the lock service " + fault + ". Instead, " + known + ".";
+        }
+        return "No lock service is installed for URLs that begin with \"" + scheme.group() + "\". Add "
+                + dependency(scheme.group().toLowerCase(Locale.ROOT)) + ", or " + known + "."
+                + (failures.isEmpty() ? "" : " A provider could not be loaded: " + failures.get(0));
+    }
+
+    private static String dependency(String scheme) {
+        String module = scheme.matches("(jdbc:)?postg.*")
+                ? "postgres"
+                : scheme.matches("jdbc:.*|tables:") ? "jdbc" : scheme.equals("cluster:") ? "cluster" : null;
+        return module == null ? "the jar of that lock service" : "the dependency dev.highlander:highlander-" + module;
+    }
+}

@@ -1,0 +1,103 @@
+package dev.highlander.spi;
+
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Subscription;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Asks a lock service through the {@link Locks} of a node, and waits for the answers. */
+public final class Visitors {
+    private static final long LIMIT_SECONDS = 20;
+
+    private Visitors() {}
+
+    /** Waits until the first attempt to connect has succeeded or failed, for 20 seconds at most. */
+    public static Condition firstCondition(Locks locks) throws InterruptedException {
+        CountDownLatch decided = new CountDownLatch(1);
+        Consumer<Condition> look = condition -> {
+            if (!condition.equals(Condition.connecting())) {
+                decided.countDown();
+            }
+        };
+        Subscription subscription = locks.listen(look);
+        try {
+            look.accept(locks.condition());
+            return decided.await(LIMIT_SECONDS, TimeUnit.SECONDS) ? locks.condition() : Condition.connecting();
+        } finally {
+            subscription.close();
+        }
+    }
+
+    /**
+     * Returns {@code locks} once they have connected, and closes them otherwise.
+     *
+     * @throws LocksUnavailableException if their first attempt fails
+     */
+    public static Locks reached(Locks locks) throws InterruptedException {
+        boolean reached = false;
+        try {
+            reached = firstCondition(locks).isReached();
+            if (!reached) {
+                throw unavailable(locks);
+            }
+            return locks;
+        } finally {
+            if (!reached) {
+                locks.close();
+            }
+        }
+    }
+
+    /** The key directory of {@code locks}, or an {@link UnsupportedOperationException}. */
+    public static KeyDirectory keyDirectory(Locks locks) {
+        return locks.keyDirectory()
+                .orElseThrow(() -> new UnsupportedOperationException(
+                        "This lock service can't list its keys. Ask a node for the state of its singletons."));
+    }
+
+    /** The messages of {@code locks}, or an {@link UnsupportedOperationException}. */
+    public static Messages messages(Locks locks) {
+        return locks.messages()
+                .orElseThrow(
+                        () -> new UnsupportedOperationException(
+                                "This lock service carries no messages, so other nodes can't be asked. Ask on the node itself."));
+    }
+
+    /**
+     * Reads all notes, by their ids. Empty if {@code locks} keep none.
+     *
+     * @throws LocksUnavailableException if they do not arrive in time
+     */
+    public static Optional<Map<String, String>> notes(Locks locks) throws InterruptedException {
+        if (locks.notes().isEmpty()) {
+            return Optional.empty();
+        }
+        BlockingQueue<Map<String, String>> told = new ArrayBlockingQueue<>(1);
+        Subscription subscription = locks.notes().orElseThrow().listen(told::offer);
+        try {
+            return Optional.of(Optional.ofNullable(told.poll(LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .orElseThrow(() -> unavailable(locks)));
+        } finally {
+            subscription.close();
+        }
+    }
+
+    private static LocksUnavailableException unavailable(Locks locks) {
+        return new LocksUnavailableException(
+                locks.condition()
+                        .problem()
+                        .map(Condition.Problem::toString)
+                        .orElse("The lock service did not answer within " + LIMIT_SECONDS
+                                + " s. Check its URL, and whether it runs."),
+                null);
+    }
+}
