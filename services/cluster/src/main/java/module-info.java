@@ -7,4 +7,7 @@ module dev.highlander.cluster {
     requires static org.jspecify;
 
     exports dev.highlander.cluster;
+
+    provides dev.highlander.spi.LockServiceProvider with
+            dev.highlander.cluster.internal.ClusterProvider;
 }

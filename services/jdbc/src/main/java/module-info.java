@@ -7,4 +7,7 @@ module dev.highlander.jdbc {
 
     exports dev.highlander.jdbc;
     exports dev.highlander.jdbc.datasource;
+
+    provides dev.highlander.spi.LockServiceProvider with
+            dev.highlander.jdbc.internal.provider.JdbcProvider;
 }

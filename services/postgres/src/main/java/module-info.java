@@ -9,4 +9,7 @@ module dev.highlander.postgres {
     requires static org.jspecify;
 
     exports dev.highlander.postgres;
+
+    provides dev.highlander.spi.LockServiceProvider with
+            dev.highlander.postgres.internal.provider.PostgresProvider;
 }

@@ -93,6 +93,13 @@ public final class DatabaseUrl {
         return parsed.hasPassword();
     }
 
+    /** Returns a copy that logs in as {@code user}. */
+    public DatabaseUrl withUser(String user) {
+        Properties more = properties();
+        more.setProperty("user", Objects.requireNonNull(user, "user"));
+        return new DatabaseUrl(parsed.withProperties(more));
+    }
+
     /** The same with that password. */
     public DatabaseUrl withPassword(String password) {
         return new DatabaseUrl(parsed.withPassword(Objects.requireNonNull(password, "password")));

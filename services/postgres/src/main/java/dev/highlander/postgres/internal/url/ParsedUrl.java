@@ -96,7 +96,7 @@ public record ParsedUrl(
     }
 
     /** The same with other properties. */
-    ParsedUrl withProperties(Properties others) {
+    public ParsedUrl withProperties(Properties others) {
         return new ParsedUrl(jdbcUrl, others, hasPassword, passwords, leftOut, warnings);
     }
 

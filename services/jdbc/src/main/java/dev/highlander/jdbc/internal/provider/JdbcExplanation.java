@@ -1,0 +1,46 @@
+package dev.highlander.jdbc.internal.provider;
+
+import dev.highlander.lock.Bounds.Mishap;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.spi.Explanation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The guarantee of tables, in words. */
+final class JdbcExplanation extends Explanation {
+    JdbcExplanation(Guarantee guarantee, Stop stop) {
+        super(guarantee, stop);
+    }
+
+    @Override
+    protected String server() {
+        return "the database";
+    }
+
+    @Override
+    public List<String> costs() {
+        return List.of("1 connection for each 'highlander run', and a few statements in each second.");
+    }
+
+    @Override
+    public List<String> assumptions() {
+        return List.of(
+                "One server at a time confirms commits: not an old primary after a failover.",
+                "Clock rates within 10 % of each other; wall clocks within a lease, for tokens that never go back.",
+                "No pause that the machine's own clocks do not see.",
+                COMMAND_DIES);
+    }
+
+    @Override
+    public Optional<String> tooSlowFor(Duration limit) {
+        return super.tooSlowFor(limit)
+                .or(() -> guarantee()
+                        .bounds()
+                        .takeoverAfter(Mishap.RESTART)
+                        .filter(worst -> worst.compareTo(limit) > 0)
+                        .map(worst -> atMost(worst) + " after a restart of the database ≤ " + atMost(limit)
+                                + " does not hold, since the tables allow other nodes a longer lease. Allow more time, or"
+                                + " lower longest_lease_ms in highlander_server while all nodes are stopped."));
+    }
+}

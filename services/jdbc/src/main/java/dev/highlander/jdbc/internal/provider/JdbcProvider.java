@@ -1,0 +1,59 @@
+package dev.highlander.jdbc.internal.provider;
+
+import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider;
+import dev.highlander.spi.ServiceUrl;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Provides the tables of the database at a JDBC URL.
+ *
+ * <p>A URL of Postgres means advisory locks, and means tables only after {@code tables:}. That holds whether highlander-postgres is
+ * present or not. Otherwise, nodes with the same URL and other jars would not exclude each other.
+ */
+public final class JdbcProvider implements LockServiceProvider {
+    private static final String TABLES = "tables:";
+
+    /** Called by the service loader. */
+    public JdbcProvider() {}
+
+    @Override
+    public String name() {
+        return "jdbc";
+    }
+
+    @Override
+    public boolean accepts(String url) {
+        return hasPrefix(url)
+                || (LockServiceProvider.super.accepts(url)
+                        && !Pattern.compile("(?i)jdbc:([a-z0-9-]+:){0,4}(postgres|postgresql|postgis)[:+]")
+                                .matcher(url)
+                                .lookingAt());
+    }
+
+    private static boolean hasPrefix(String url) {
+        return url.regionMatches(true, 0, TABLES, 0, TABLES.length());
+    }
+
+    @Override
+    public String example() {
+        return "jdbc:mysql://host/database";
+    }
+
+    @Override
+    public Set<String> settings() {
+        return Set.of("schema", "not-replicated", "user", "password");
+    }
+
+    @Override
+    public LockService configure(LockSettings settings, Context context) {
+        String url = settings.url().substring(hasPrefix(settings.url()) ? TABLES.length() : 0);
+        if (!url.startsWith("jdbc:")) {
+            throw new IllegalArgumentException("Tables need a JDBC URL. Write one such as " + example()
+                    + ", or tables:jdbc:postgresql://host/database for tables in Postgres.");
+        }
+        return new JdbcService(settings.namespace(), url, ServiceUrl.ofValues(settings), context);
+    }
+}

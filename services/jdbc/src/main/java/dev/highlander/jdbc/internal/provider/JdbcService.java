@@ -1,0 +1,146 @@
+package dev.highlander.jdbc.internal.provider;
+
+import dev.highlander.jdbc.JdbcDirectory;
+import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.spi.Explanation;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.ServiceUrl;
+import dev.highlander.spi.Visitors;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The tables of one SQL database. */
+final class JdbcService implements LockService {
+    /**
+     * Finds a parameter anywhere, {@code user:password@} after the slashes, or Oracle's {@code user/password@}. With SQL Server, a
+     * port and parameters may follow the slashes too.
+     */
+    private static final Pattern PASSWORD = Pattern.compile(
+            "(password\\d?|pwd|secret|token)\\s*=\\s*[^\\s&;,)]|//[^/@?]*:(?!\\d*;\\w+=)[^/@?]+@|^jdbc:oracle:[^/@]*/[^@]+@",
+            Pattern.CASE_INSENSITIVE);
+
+    /** H2 and HSQLDB in this process. Their other URLs name a file or a server. */
+    private static final Pattern IN_MEMORY = Pattern.compile("jdbc:(h2|hsqldb):mem[A-Za-z]*:");
+
+    private static final Pattern IN_A_FILE = Pattern.compile("jdbc:h2:(?!tcp:|ssl:)");
+
+    /** The lease of a visitor is short, because the tables may allow no longer one. */
+    private static final Lease VISIT = Lease.of(Duration.ofSeconds(2));
+
+    /** Enough for a connection, and for two nodes that look for messages once a second. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final Namespace namespace;
+    private final String url;
+    private final ServiceUrl settings;
+    private final boolean notReplicated;
+    private final Context context;
+    private final JdbcDirectory directory;
+
+    JdbcService(Namespace namespace, String url, ServiceUrl settings, Context context) {
+        this.namespace = namespace;
+        this.url = url;
+        this.settings = settings;
+        this.notReplicated = settings.isOn("not-replicated");
+        this.context = context;
+        this.directory = settings.get("schema")
+                .map(schema -> new JdbcDirectory(url, schema))
+                .orElseGet(() -> new JdbcDirectory(url));
+    }
+
+    @Override
+    public Locks open(Node node, Lease lease) {
+        warning().ifPresent(context::warn);
+        JdbcLocks.Builder builder =
+                JdbcLocks.builder().url(url).namespace(namespace).node(node).lease(lease);
+        settings.get("schema").ifPresent(builder::schema);
+        settings.get("user").ifPresent(builder::user);
+        settings.get("password").ifPresent(builder::password);
+        return (notReplicated ? builder.notReplicated() : builder).connect();
+    }
+
+    /** Warns if other nodes can't see this database, or if Highlander is not tested on it. */
+    private Optional<String> warning() {
+        String remedy = " runs its own copy. Give the URL of a server that all nodes reach, or use lock files.";
+        if (IN_MEMORY.matcher(url).lookingAt()) {
+            return Optional.of(
+                    "The database " + directory + " is in the memory of this process, so each process" + remedy);
+        }
+        if (IN_A_FILE.matcher(url).lookingAt()) {
+            return Optional.of("The database " + directory + " is a file of this machine, so each machine" + remedy);
+        }
+        if (url.startsWith("jdbc:oracle:") || url.startsWith("jdbc:sqlserver:")) {
+            return Optional.of(
+                    "Highlander is not tested on Oracle and SQL Server. Try a failover before you rely on it.");
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public Guarantee guarantee(Lease lease) {
+        return JdbcLocks.guarantee(lease);
+    }
+
+    @Override
+    public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
+        return new JdbcExplanation(connected.map(Locks::guarantee).orElseGet(() -> guarantee(lease)), stop);
+    }
+
+    @Override
+    public boolean urlHasSecret() {
+        return PASSWORD.matcher(url).find();
+    }
+
+    @Override
+    public KeyDirectory keyDirectory() {
+        return new KeyDirectory() {
+            @Override
+            public List<Entry> read() throws InterruptedException {
+                return entries(directory.read(namespace));
+            }
+
+            @Override
+            public List<Entry> glance() throws InterruptedException {
+                return entries(directory.glance(namespace));
+            }
+
+            private List<Entry> entries(List<JdbcDirectory.Held> all) {
+                return all.stream()
+                        .map(held -> new Entry(
+                                held.key(),
+                                held.silent() ? State.SILENT : State.HELD,
+                                Optional.of(held.holder()),
+                                Optional.empty()))
+                        .toList();
+            }
+        };
+    }
+
+    @Override
+    public Optional<Map<String, String>> notes() {
+        return Optional.of(directory.notes(namespace));
+    }
+
+    /** Connects as a node that claims nothing, because only nodes read the table of messages. */
+    @Override
+    public <T> T visit(Visit<T> visit) throws InterruptedException {
+        try (Locks locks = open(Node.here(), VISIT)) {
+            return visit.with(Visitors.messages(locks), locks.notes(), PATIENCE);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "Tables at " + directory;
+    }
+}

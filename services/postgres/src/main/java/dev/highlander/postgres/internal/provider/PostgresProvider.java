@@ -1,0 +1,42 @@
+package dev.highlander.postgres.internal.provider;
+
+import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Provides advisory locks of Postgres, for every usual form of {@code DATABASE_URL}. */
+public final class PostgresProvider implements LockServiceProvider {
+    /** Called by the service loader. */
+    public PostgresProvider() {}
+
+    @Override
+    public String name() {
+        return "postgres";
+    }
+
+    /** Also accepts forms that are refused later, such as R2DBC's or a whole command of psql, because that refusal says more. */
+    @Override
+    public boolean accepts(String url) {
+        return Pattern.compile(
+                        "(?i)((jdbc|r2dbc):([a-z0-9-]+:){0,4})?(postgres|postgresql|postgis)[:+]|psql |[a-z_]+\\s*=")
+                .matcher(url)
+                .lookingAt();
+    }
+
+    @Override
+    public String example() {
+        return "postgres://user@host/database";
+    }
+
+    @Override
+    public Set<String> settings() {
+        return Set.of("ledger", "ledger-schema", "user", "password", "application");
+    }
+
+    @Override
+    public LockService configure(LockSettings settings, Context context) {
+        return PostgresService.of(settings, context);
+    }
+}

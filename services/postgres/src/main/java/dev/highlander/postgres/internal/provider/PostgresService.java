@@ -1,0 +1,118 @@
+package dev.highlander.postgres.internal.provider;
+
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.postgres.DatabaseUrl;
+import dev.highlander.postgres.PostgresBounds;
+import dev.highlander.postgres.PostgresDirectory;
+import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.postgres.PostgresMessages;
+import dev.highlander.postgres.PostgresNotes;
+import dev.highlander.spi.Explanation;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.ServiceUrl;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The advisory locks of one Postgres database.
+ *
+ * @param url the database, with the user and the password of the settings
+ * @param settings the other settings
+ * @param guard announces the guard of a command to other nodes; null without certificates of death
+ */
+public record PostgresService(
+        Namespace namespace,
+        DatabaseUrl url,
+        ServiceUrl settings,
+        boolean urlHasSecret,
+        @Nullable Supplier<@Nullable Announcement> guard)
+        implements LockService {
+    /** A node that takes longer to answer is shown as silent. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    static PostgresService of(LockSettings given, Context context) {
+        ServiceUrl settings = ServiceUrl.ofValues(given);
+        if (!settings.isOn("ledger") && settings.get("ledger-schema").isPresent()) {
+            throw new IllegalArgumentException(
+                    "The setting ledger-schema is given, but no ledger is kept. Set ledger to true, or leave the schema out.");
+        }
+        DatabaseUrl url = DatabaseUrl.parse(given.url(), context.environment());
+        boolean hasSecret = url.hasPassword() || url.properties().containsKey("sslpassword");
+        url = settings.get("user").map(url::withUser).orElse(url);
+        url = settings.get("password").map(url::withPassword).orElse(url);
+        return new PostgresService(given.namespace(), url, settings, hasSecret, null);
+    }
+
+    /** Returns a copy for a command line, which may have found a password and have a guard that listens. */
+    public PostgresService with(DatabaseUrl complete, @Nullable Supplier<@Nullable Announcement> listening) {
+        return new PostgresService(namespace, complete, settings, urlHasSecret, listening);
+    }
+
+    public boolean keepsLedger() {
+        return settings.isOn("ledger");
+    }
+
+    @Override
+    public Locks open(Node node, Lease lease) {
+        PostgresLocks.Builder builder =
+                PostgresLocks.builder().url(url).namespace(namespace).node(node).lease(lease);
+        if (keepsLedger()) {
+            settings.get("ledger-schema").ifPresentOrElse(builder::ledger, builder::ledger);
+        }
+        Optional<String> application = settings.get("application");
+        if (application.isPresent()) {
+            builder.application(application.get());
+        }
+        return (guard == null ? builder : builder.guardedBy(guard)).connect();
+    }
+
+    @Override
+    public Guarantee guarantee(Lease lease) {
+        return PostgresLocks.guarantee(url, lease);
+    }
+
+    @Override
+    public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
+        return connected.orElse(null) instanceof PostgresLocks locks
+                ? new PostgresExplanation(locks.bounds(), locks.guarantee(), stop, keepsLedger(), true)
+                : new PostgresExplanation(new PostgresBounds(lease), guarantee(lease), stop, keepsLedger(), false);
+    }
+
+    @Override
+    public KeyDirectory keyDirectory() {
+        return () -> PostgresDirectory.read(url, namespace, PATIENCE).stream()
+                .map(each -> new KeyDirectory.Entry(
+                        each.key(),
+                        KeyDirectory.State.valueOf(each.state().name()),
+                        each.holder(),
+                        Optional.of(each.waiting())))
+                .toList();
+    }
+
+    @Override
+    public Optional<Map<String, String>> notes() {
+        return new PostgresNotes(url, namespace).read();
+    }
+
+    @Override
+    public <T> T visit(Visit<T> visit) {
+        PostgresNotes notes = new PostgresNotes(url, namespace);
+        return PostgresMessages.visit(url, namespace, nodes -> visit.with(nodes, Optional.of(notes), PATIENCE));
+    }
+
+    @Override
+    public String toString() {
+        return "Postgres at " + url;
+    }
+}
