@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "drain",
-        customSynopsis = "highlander drain NODE [--postgres URL | --jdbc URL | --cluster NAME | --local] [OPTIONS]%n",
+        customSynopsis = "highlander drain NODE [--locks URL] [OPTIONS]%n",
         header = "Has a node run nothing until 'undrain' permits it.",
         description = {
             "It stops what it runs, and other nodes take over. It may be restarted meanwhile, if its lock service remembers"

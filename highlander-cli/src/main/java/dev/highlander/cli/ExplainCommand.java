@@ -5,17 +5,17 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
-import dev.highlander.cli.report.Explanation;
+import dev.highlander.cli.report.ExplainReport;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
-import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Node;
-import dev.highlander.postgres.PostgresBounds;
+import dev.highlander.spi.Explanation;
+import dev.highlander.spi.Visitors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +29,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "explain",
-        customSynopsis = "highlander explain [--postgres URL | --jdbc URL | --cluster NAME | --local] [--lease TIME]%n"
-                + "    [--grace TIME] [OPTIONS]%n",
+        customSynopsis = "highlander explain [--locks URL] [--lease TIME] [--grace TIME] [OPTIONS]%n",
         header = "Prints what a configuration guarantees and costs.",
         description = {
             "Takes the options of run, and says what they come to: what becomes of the command when its node is stopped,"
@@ -54,9 +53,7 @@ import picocli.CommandLine.Option;
         })
 final class ExplainCommand extends PlaceCommand {
     private static final int QUESTIONS = 5;
-    private static final int LOOKS = 2_000;
-    private static final long LOOK_MILLIS = 10;
-    /** Of a question that nobody else asks. */
+    /** A key that no node claims, for measuring a round trip. */
     private static final Key PROBE = Key.of("highlander explain");
 
     @Mixin
@@ -94,75 +91,53 @@ final class ExplainCommand extends PlaceCommand {
         where.refuseLease(how);
         where.refuseLedger(how);
         where.refuseUnrelated();
-        if (where.isCluster() && connect) {
+        boolean isGiven = where.isGiven(environment) || connect;
+        Place place = isGiven ? where.place(environment, how, null) : where.anyPostgres(how);
+        if (place.isPeerToPeer() && connect) {
             throw FailedException.usage(
                     "With --connect this would be one more node of the cluster, which counts for its"
                             + " quorum. Leave it out.");
         }
-        Optional<Place> place = where.isGiven(environment) || connect
-                ? Optional.of(where.place(environment, how, null))
-                : Optional.empty();
         Node node = how.node();
-        Lease lease = where.lease(how);
-        Explanation explanation = explanation(
-                place.map(Place::toString).orElse("A Postgres that is not given yet"),
-                node,
-                place.map(given -> given.guarantee(lease)).orElseGet(() -> new PostgresBounds(lease).guarantee(1)),
-                lease,
-                null);
+        Lease lease = place.lease(how);
+        String name = isGiven ? place.toString() : "A Postgres that is not given yet";
+        ExplainReport explanation = report(name, place, node, Optional.empty());
         refuse(explanation);
         if (connect) {
-            explanation = ask(place.orElseThrow(), node, lease);
+            explanation = ask(place, node, lease);
             refuse(explanation);
         }
         out.println(json ? explanation.json() : explanation.text());
         return ExitStatus.OK;
     }
 
-    /** {@code asked} is the lock service, if it was connected to. */
-    private Explanation explanation(String place, Node node, Guarantee guarantee, Lease lease, @Nullable Locks asked) {
-        Explanation.Stop stop = guard.explained(child, where);
-        return new Explanation(
-                place,
-                where.namespace().name(),
-                node.name(),
-                guarantee,
-                stop,
-                where.texts(guarantee, lease, stop, how, asked),
-                null);
+    private ExplainReport report(String name, Place place, Node node, Optional<Locks> connected) {
+        ExplainReport.Stop stop = guard.explained(child, where);
+        Explanation texts = place.explain(place.lease(how), stop.forLockService(), connected);
+        return new ExplainReport(name, where.namespace().name(), node.name(), stop, texts, null);
     }
 
-    private void refuse(Explanation explanation) {
+    private void refuse(ExplainReport explanation) {
         List<String> broken = explanation.broken(takeoverWithin, stopWithin);
         if (!broken.isEmpty()) {
             throw FailedException.usage(String.join(" ", broken));
         }
     }
 
-    private Explanation ask(Place place, Node node, Lease lease) throws InterruptedException {
+    private ExplainReport ask(Place place, Node node, Lease lease) throws InterruptedException {
         try (Locks locks = place.open(node, lease)) {
-            Condition condition = settled(locks);
+            Condition condition = Visitors.firstCondition(locks);
             if (!condition.isReached()) {
                 String problem = condition.problem().map(Problem::toString).orElse("The lock service does not answer.");
                 throw new FailedException(
                         condition.phase() == Phase.REFUSED ? ExitStatus.REFUSED : ExitStatus.UNAVAILABLE, problem);
             }
-            return explanation(place.toString(), node, locks.guarantee(), lease, locks)
-                    .with(new Explanation.Finding("The lock service accepts this node.", roundTrip(locks)));
+            return report(place.toString(), place, node, Optional.of(locks))
+                    .with(new ExplainReport.Finding("The lock service accepts this node.", roundTrip(locks)));
         }
     }
 
-    /** The first that is not merely an attempt. */
-    private static Condition settled(Locks locks) throws InterruptedException {
-        Condition condition = locks.condition();
-        for (int look = 0; condition.equals(Condition.connecting()) && look < LOOKS; look++) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-            condition = locks.condition();
-        }
-        return condition;
-    }
-
-    /** Of the quickest of a few questions. */
+    /** Measures the quickest of a few questions. Returns null if one is not answered. */
     private static @Nullable Duration roundTrip(Locks locks) throws InterruptedException {
         long best = Long.MAX_VALUE;
         for (int i = 0; i < QUESTIONS; i++) {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "history",
-        customSynopsis = "highlander history [--postgres URL] [--key KEY] [--limit N] [OPTIONS]%n",
+        customSynopsis = "highlander history [--locks URL] [--key KEY] [--limit N] [OPTIONS]%n",
         header = "Shows which node ran which key, when, and how each term ended.",
         description = {
             "The latest terms come first, as the ledger has them. OUTCOME is held (it has not ended, as far as the ledger"
@@ -45,7 +45,10 @@ final class HistoryCommand extends PlaceCommand {
         if (limit < 1) {
             throw FailedException.usage("--limit " + limit + " would show nothing. Give a number from 1 on.");
         }
-        List<HistoryText.Row> rows = place().history(Optional.ofNullable(key), limit);
+        List<HistoryText.Row> rows = place().ledger()
+                .orElseThrow(() -> FailedException.usage("There is no history with " + where.shown()
+                        + ", because the ledger is a table of Postgres's advisory locks. Name a Postgres."))
+                .history(Optional.ofNullable(key), limit);
         out.println(json ? HistoryText.json(where.namespace(), rows) : HistoryText.table(rows));
         return ExitStatus.OK;
     }

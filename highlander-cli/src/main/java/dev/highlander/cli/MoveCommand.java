@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "move",
-        customSynopsis = "highlander move KEY --to NODE [--postgres URL | --cluster NAME | ...] [OPTIONS]%n",
+        customSynopsis = "highlander move KEY --to NODE [--locks URL] [OPTIONS]%n",
         header = "Moves a command to a node that waits for its key.",
         description = {
             "The node that runs the command stops it, and all other nodes leave the key to the one that is named."

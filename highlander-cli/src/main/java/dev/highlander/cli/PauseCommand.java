@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "pause",
-        customSynopsis = "highlander pause KEY [--postgres URL | --jdbc URL | --cluster NAME | --local] [OPTIONS]%n",
+        customSynopsis = "highlander pause KEY [--locks URL] [OPTIONS]%n",
         header = "Has no node run a command until 'resume' permits it.",
         description = {
             "Nodes that start later obey too, if their lock service remembers it: lock files, tables, and a Postgres with a"

@@ -16,7 +16,7 @@ abstract class RequestCommand extends PlaceCommand {
 
     /** The nodes that hold a key or wait for it, as far as the lock service knows them. */
     final List<String> known(Place place, Predicate<StatusSource.Row> rows) {
-        return StatusSource.withoutLookAlikes(place.read()).stream()
+        return place.read().stream()
                 .filter(rows)
                 .flatMap(row -> Stream.concat(
                         row.node().stream(), row.waiting().stream().flatMap(List::stream)))

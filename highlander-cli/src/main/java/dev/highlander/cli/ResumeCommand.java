@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "resume",
-        customSynopsis = "highlander resume KEY [--postgres URL | --jdbc URL | --cluster NAME | --local] [OPTIONS]%n",
+        customSynopsis = "highlander resume KEY [--locks URL] [OPTIONS]%n",
         header = "Lets nodes run a command again that was paused.",
         description = {
             "One of the nodes that wait for the key starts it.%n",

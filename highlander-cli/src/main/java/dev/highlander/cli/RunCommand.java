@@ -7,6 +7,7 @@ import dev.highlander.cli.guard.Guards;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.log.Terminal;
+import dev.highlander.cli.place.Ledger;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.ChangeHook;
@@ -36,8 +37,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "run",
-        customSynopsis = "highlander run --key KEY [--postgres URL | --jdbc URL | --cluster NAME | --local] [OPTIONS]%n"
-                + "    [--] COMMAND [ARGS...]%n",
+        customSynopsis = "highlander run --key KEY [--locks URL] [OPTIONS] [--] COMMAND [ARGS...]%n",
         header = "Runs a command on one node at a time, of all the nodes that are given the same key.",
         description = {
             "Waits until this node holds the key, runs the command, and sees it stopped before any other node can start"
@@ -136,7 +136,7 @@ final class RunCommand extends PlaceCommand {
         ListenAddress listen = guard.listen(where);
         Guards guards = guard.guards(wanted, listen, environment);
         Place place = where.place(environment, how, listen == null ? null : guards::announcement);
-        Lease lease = where.lease(how);
+        Lease lease = place.lease(how);
         Node node = how.node();
         Launch launch = child.launch(words, environment);
         Narrator narrator = new Narrator(
@@ -156,11 +156,19 @@ final class RunCommand extends PlaceCommand {
         place.tellWait(locks, narrator);
         GuardedCommand command = guard.command(
                 new GuardedCommand.Task(
-                        wanted, where.scope(wanted, locks), where.isLocal(), lease, child.grace(), launch),
+                        wanted,
+                        where.scope(wanted, locks),
+                        locks.guarantee().lease().isEmpty(),
+                        lease,
+                        child.grace(),
+                        launch),
                 guards,
                 narrator);
         SignalForwarder.install(command::running, environment);
-        Optional<RunRecorder> recorder = job.recorder(place.runs(), launch.program(), narrator);
+        Optional<RunRecorder> recorder = job.recorder(
+                how.keepsLedger() ? place.ledger().flatMap(Ledger::runs) : Optional.empty(),
+                launch.program(),
+                narrator);
         Optional<ChangeHook> hook = child.hook(launch, narrator);
         TermStart ready = child.untilReady(command, launch);
         TermStart start = hook.map(one -> one.around(ready)).orElse(ready);

@@ -96,7 +96,7 @@ abstract class StandstillCommand extends RequestCommand {
             tell(
                     "WARN",
                     "Nodes forget this when they restart"
-                            + (where.isCluster()
+                            + (place.isPeerToPeer()
                                     ? ", as in every peer cluster."
                                     : ". They remember it with a ledger and its table highlander_notes,"
                                             + " which \"highlander schema\" prints."));

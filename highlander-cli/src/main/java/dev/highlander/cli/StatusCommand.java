@@ -19,10 +19,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        customSynopsis = {
-            "highlander status [--postgres URL | --cluster NAME | ...] [--key KEY] [OPTIONS]",
-            "highlander status --cluster NAME [--peers HOST:PORT,...] [--key KEY] [OPTIONS]%n",
-        },
+        customSynopsis = "highlander status [--locks URL] [--key KEY] [OPTIONS]%n",
         header = "Shows which node holds which key, since when, and who waits.",
         description = {
             "STATE is running, held (the holder settles, or stops; of lock files and tables no more is known), silent (it does not"
@@ -42,7 +39,7 @@ import picocli.CommandLine.Option;
             "70:a bug in highlander",
         },
         footer = {
-            "  highlander status --postgres postgres://user@db.example/app",
+            "  highlander status --locks postgres://user@db.example/app",
             "  highlander status --key mail-relay --json",
             "  highlander status --watch --interval 5s",
             "  highlander status --cluster orders --peers 10.0.0.5:7800 --secret-file /etc/orders.secret",
@@ -94,9 +91,10 @@ final class StatusCommand extends PlaceCommand {
         return new StatusSource() {
             @Override
             public List<Row> read() {
-                return StatusSource.withoutLookAlikes(watch ? all.glance() : all.read()).stream()
-                        .filter(row -> key == null || isAbout(key, where.namespace(), row.key()))
-                        .toList();
+                return (watch ? all.glance() : all.read())
+                        .stream()
+                                .filter(row -> key == null || isAbout(key, where.namespace(), row.key()))
+                                .toList();
             }
 
             @Override

@@ -9,8 +9,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "step-down",
-        customSynopsis =
-                "highlander step-down KEY [--postgres URL | --jdbc URL | --cluster NAME | --local] [OPTIONS]%n",
+        customSynopsis = "highlander step-down KEY [--locks URL] [OPTIONS]%n",
         header = "Asks the node that runs a command to leave it to other nodes.",
         description = {
             "The command has its grace to stop. Then another node starts it. Without another one, the same node starts it"

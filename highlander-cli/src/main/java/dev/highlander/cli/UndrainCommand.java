@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "undrain",
-        customSynopsis = "highlander undrain NODE [--postgres URL | --jdbc URL | --cluster NAME | --local] [OPTIONS]%n",
+        customSynopsis = "highlander undrain NODE [--locks URL] [OPTIONS]%n",
         header = "Lets a node that was drained claim its keys again.",
         description = {
             "What runs elsewhere stays there. 'highlander move' brings it back.%n",

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "where",
-        customSynopsis = "highlander where KEY [--postgres URL | --jdbc URL | --cluster NAME | --local] [OPTIONS]%n",
+        customSynopsis = "highlander where KEY [--locks URL] [OPTIONS]%n",
         header = "Shows which node runs a key, and at which address it can be called.",
         description = {
             "ADDRESS is what the node has published with --address, or '-' if there is none or the node can't be asked.%n",
@@ -55,7 +55,7 @@ final class WhereCommand extends PlaceCommand {
             throw FailedException.usage("Both --only-address and --json are given. Give one of them.");
         }
         Place place = place();
-        Optional<StatusSource.Row> holder = StatusSource.withoutLookAlikes(place.read()).stream()
+        Optional<StatusSource.Row> holder = place.read().stream()
                 .filter(row -> row.node().isPresent() && StatusCommand.isAbout(wanted, where.namespace(), row.key()))
                 .findFirst();
         if (holder.isEmpty()) {

@@ -105,9 +105,9 @@ class CliTest {
             run --key k --listen 0.0.0.0:7000 -- x   | Invalid value for option '--listen': Other nodes can't connect to 0.0.0.0, which stands for all addresses of a machine. Give the one at which other nodes reach this machine.
             run --key k --listen 10.0.0.5:7000 --local -- true | --listen has no meaning with --local: nodes on other machines don't share its lock files. Leave it out.
             run --key k --local --grace 25h -- x     | --grace is 25 h. Use a day at most.
-            run --key k -- x                         | Nothing says where keys are kept. Give --postgres URL, set DATABASE_URL in the environment, or give --local for this machine alone.
+            run --key k -- x                         | Nothing says where keys are kept. Give --locks URL, set DATABASE_URL in the environment, or give --local for this machine alone.
             run --key k --local --postgres u -- x    | Both --local and --postgres are given. Give one of them.
-            run --key k --jdbc mysql://u:p@h/d -- x  | Invalid value of --jdbc: Write a URL such as jdbc:mysql://host/database.
+            run --key k --jdbc mysql://u:p@h/d -- x  | Invalid value of --jdbc: Tables need a JDBC URL. Write one such as jdbc:mysql://host/database,
             run --key k --local --address 10.0.0.5:80 -- x | Invalid value for option '--address': The address is not a URL
             where                                        | There is no key. Give one, as in 'highlander where mail-relay'.
             step-down                                    | There is no key. Give one, such as mail-relay.
@@ -282,7 +282,7 @@ class CliTest {
 
         assertThat(out()).contains("--postgres").doesNotContain("--local=", "--cluster=", "--peers", "--quorum");
         assertThat(run("history", "--local")).isEqualTo(ExitStatus.USAGE);
-        assertThat(err()).startsWith("highlander: There is no history here:");
+        assertThat(err()).startsWith("highlander: There is no history with --local,");
     }
 
     @Test

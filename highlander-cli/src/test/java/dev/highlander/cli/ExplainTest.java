@@ -2,10 +2,7 @@ package dev.highlander.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.cli.place.NodeOptions;
-import dev.highlander.cli.place.PlaceOptions;
-import dev.highlander.cli.report.Explanation;
-import dev.highlander.cli.report.PlaceTexts;
+import dev.highlander.cli.report.ExplainReport;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Guarantee;
@@ -13,6 +10,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresBounds;
 import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.spi.Explanation;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -178,7 +176,7 @@ class ExplainTest {
             --takeover-within 24s                       | --takeover-within: 2.55 × lease 10 s + poll 1.5 s ≤ 24 s does not hold, since the left side is 27 s. Give a --lease of at most 8823ms, the same on all nodes.
             --takeover-within 24s --lease 8823ms        | ''
             --takeover-within 1s                        | --takeover-within: 2.55 × lease 10 s + poll 1.5 s ≤ 1 s does not hold, since the left side is 27 s. Give more time: the shortest lease, 500 ms, takes over within 1.7 s, the same on all nodes.
-            --takeover-within 1s --local                | --takeover-within: on one machine nobody takes over from a process that is frozen, however long. Leave it out, or keep the key in Postgres.
+            --takeover-within 1s --local                | --takeover-within: here nobody takes over from a process that is frozen, however long. Leave it out, or keep the key in a database.
             --stop-within 15s                           | ''
             --stop-within 14s                           | --stop-within: grace 5 s + lease 10 s ≤ 14 s does not hold, since the left side is 15 s. Allow more time for a stop, or give a shorter --grace or --lease.
             --stop-within 24s --on-change x             | --stop-within: grace 5 s + scripts of --on-change 10 s + lease 10 s ≤ 24 s does not hold, since the left side is 25 s. Allow more time for a stop, or give a shorter --grace or --lease.
@@ -204,9 +202,9 @@ class ExplainTest {
     @Test
     void a_round_trip_that_the_lease_has_no_room_for_is_refused() {
         Guarantee guarantee = new PostgresBounds(Lease.DEFAULT).guarantee(1);
-        Explanation.Stop stop = new Explanation.Stop(Duration.ofSeconds(5), Duration.ZERO, false, "", null);
-        PlaceTexts texts = new PlaceOptions().texts(guarantee, Lease.DEFAULT, stop, new NodeOptions(), null);
-        Explanation explanation = new Explanation("x", "default", "n", guarantee, stop, texts, null);
+        ExplainReport.Stop stop = new ExplainReport.Stop(Duration.ofSeconds(5), Duration.ZERO, false, "", null);
+        Explanation texts = new Explanation(guarantee, stop.forLockService());
+        ExplainReport explanation = new ExplainReport("x", "default", "n", stop, texts, null);
         assertThat(explanation.with(found(1_500)).broken(null, null)).isEmpty();
         assertThat(explanation.with(found(1_501)).broken(null, null))
                 .singleElement()
@@ -251,8 +249,8 @@ class ExplainTest {
         assertThat(err()).contains("loginTimeout 5 s ≥ 2 hosts × connectTimeout 3 s does not hold");
     }
 
-    private static Explanation.Finding found(long millis) {
-        return new Explanation.Finding("It is there.", Duration.ofMillis(millis));
+    private static ExplainReport.Finding found(long millis) {
+        return new ExplainReport.Finding("It is there.", Duration.ofMillis(millis));
     }
 
     @Test

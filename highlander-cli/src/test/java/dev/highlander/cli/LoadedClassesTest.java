@@ -32,7 +32,7 @@ class LoadedClassesTest {
         List<String> loaded = Files.readAllLines(log).stream()
                 .map(line -> line.replaceFirst("^\\S+ (\\S+) .*", "$1"))
                 .toList();
-        assertThat(loaded).contains("dev.highlander.cli.place.LocalPlace");
-        assertThat(loaded).filteredOn(OF_OTHERS.asPredicate()).isEmpty();
+        assertThat(loaded).contains("dev.highlander.internal.files.FileService");
+        assertThat(loaded).filteredOn(OF_OTHERS.asPredicate()).allMatch(name -> name.endsWith("Provider"));
     }
 }

@@ -38,6 +38,7 @@ class SettingsTest {
             Map.entry("local", List.of("false", "true", "false")),
             Map.entry("directory", List.of("null", "/a", "/b")),
             Map.entry("cluster", List.of("null", "a", "b")),
+            Map.entry("locks", List.of("null", "file:/a", "file:/b")),
             Map.entry("jdbc", List.of("null", "jdbc:a:b", "jdbc:c:d")),
             Map.entry("drivers", List.of("null", "/a", "/b")),
             Map.entry("jdbc-schema", List.of("null", "a", "b")),

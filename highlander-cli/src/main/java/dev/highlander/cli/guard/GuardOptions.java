@@ -5,7 +5,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.place.PlaceOptions;
-import dev.highlander.cli.report.Explanation;
+import dev.highlander.cli.report.ExplainReport;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.lock.Key;
 import dev.highlander.postgres.ListenAddress;
@@ -82,7 +82,7 @@ public final class GuardOptions implements Settings.Aware {
             return listen;
         }
         if (listen != null && !settings.outranks(without, "listen")) {
-            throw FailedException.usage(settings.shown("listen") + " has no meaning with --" + without + ": "
+            throw FailedException.usage(settings.shown("listen") + " has no meaning with " + where.shown() + ": "
                     + (where.isLocal()
                             ? "nodes on other machines don't share its lock files"
                             : "no other node asks there")
@@ -101,8 +101,8 @@ public final class GuardOptions implements Settings.Aware {
     }
 
     /** The way a command is stopped with these options, for {@code highlander explain}. */
-    public Explanation.Stop explained(ChildOptions child, PlaceOptions where) {
-        return new Explanation.Stop(
+    public ExplainReport.Stop explained(ChildOptions child, PlaceOptions where) {
+        return new ExplainReport.Stop(
                 child.grace(), child.longestScripts(), onLoss == OnLoss.KILL, choice.afterFreeze(), listen(where));
     }
 }

@@ -1,6 +1,5 @@
 package dev.highlander.cli.input;
 
-import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,12 +56,5 @@ public final class Durations {
             case "m" -> Duration.ofMinutes(1);
             default -> Duration.ofHours(1);
         };
-    }
-
-    /** In words, rounded up: a limit is not passed before that. */
-    public static String atMost(Duration limit) {
-        long millis = limit.plusNanos(999_999).toMillis();
-        long unit = millis < 1_000 ? 1 : millis < 60_000 ? 100 : millis < 3_600_000 ? 1_000 : 60_000;
-        return DurationText.of(Duration.ofMillis((millis + unit - 1) / unit * unit));
     }
 }

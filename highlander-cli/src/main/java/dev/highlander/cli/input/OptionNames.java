@@ -38,6 +38,7 @@ public final class OptionNames {
             "limit",
             "listen",
             "local",
+            "locks",
             "log",
             "namespace",
             "node",

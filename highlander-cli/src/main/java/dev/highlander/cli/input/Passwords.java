@@ -20,11 +20,6 @@ public final class Passwords {
 
     private Passwords() {}
 
-    /** Whether a URL has a password in it, that of a key file included. */
-    public static boolean isIn(DatabaseUrl url) {
-        return url.hasPassword() || url.properties().containsKey("sslpassword");
-    }
-
     /**
      * {@code url} with the password of the environment, if it has none itself. The password file is read before each
      * connection, unless others can read it too: libpq ignores such a file as well.

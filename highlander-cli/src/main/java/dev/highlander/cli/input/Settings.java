@@ -44,6 +44,9 @@ public final class Settings {
     /** What a command is told of its term; inside of one, they are no options. */
     private static final Set<String> OF_A_TERM = Set.of(PREFIX + "KEY", PREFIX + "NODE");
 
+    /** These values of HIGHLANDER_LOCKS are for the property {@code highlander.locks} of a Spring application. */
+    private static final Set<String> OF_SPRING = Set.of("postgres", "jdbc", "cluster", "local");
+
     private static final String TOKEN = PREFIX + "TOKEN";
 
     private record Setting(OptionSpec option, String value, Origin origin, String shown) {}
@@ -116,7 +119,8 @@ public final class Settings {
         String variable = variable(name(option));
         String value = environment.getOrDefault(variable, "").strip(); // as in the file
         boolean ofATerm = environment.containsKey(TOKEN) && OF_A_TERM.contains(variable);
-        if (!value.isEmpty() && !ofATerm) {
+        boolean ofSpring = variable.equals(PREFIX + "LOCKS") && OF_SPRING.contains(value.toLowerCase(Locale.ROOT));
+        if (!value.isEmpty() && !ofATerm && !ofSpring) {
             // Files of variables have them, and not all who read those take them off.
             if (ConfigFile.isQuoted(value)) {
                 throw FailedException.usage(

@@ -3,33 +3,27 @@ package dev.highlander.cli.place;
 import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Passwords;
-import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
-import dev.highlander.cli.input.TextFile;
-import dev.highlander.cluster.ClusterBuilder;
-import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.cluster.Detection;
-import dev.highlander.lock.Lease;
-import dev.highlander.lock.Namespace;
+import dev.highlander.lock.LockSettings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of a peer cluster. */
 final class ClusterOptions {
-    /** What says nothing without a cluster. */
+    /** The options that have no meaning without a cluster. */
     static final List<String> ABOUT_IT =
             List.of("peers", "dns", "bind", "quorum", "detection", "secret-file", "secret", "insecure");
-
-    private static final int LONGEST_SECRET = 4096;
 
     @Option(
             names = "--cluster",
             paramLabel = "NAME",
             order = 15,
-            description = "Keep keys among the nodes themselves, in the cluster of this name: no server is needed.")
+            description = "Short for --locks cluster://NAME: keep keys among the nodes themselves, without a server.")
     private @Nullable String cluster;
 
     @Option(
@@ -114,50 +108,36 @@ final class ClusterOptions {
         return cluster != null;
     }
 
-    Lease lease() {
-        return Lease.of(detection.silence());
-    }
-
     /**
-     * The place.
+     * Adds these options to the settings of a cluster.
      *
+     * @param named whether {@code --cluster} counts, and not a URL
      * @throws FailedException if the options contradict each other, or give the secret away
      */
-    ClusterPlace place(Namespace namespace, Settings settings) {
-        if (cluster == null) {
-            throw new IllegalStateException("no cluster is given");
-        }
+    LockSettings addTo(LockSettings given, boolean named, Settings settings) {
         if (!peers.isEmpty() && dns != null && settings.origin("peers") == settings.origin("dns")) {
             throw FailedException.usage("Both " + settings.shown("peers") + " and " + settings.shown("dns")
                     + " are given. Give one of them.");
         }
-        ClusterBuilder builder = ClusterLocks.builder().namespace(namespace).detection(detection);
-        try {
-            if (dns != null && !settings.outranks("peers", "dns")) {
-                builder.dns(dns);
-            } else if (!peers.isEmpty()) {
-                builder.peers(peers);
-            }
-            if (bind != null) {
-                builder.bind(bind);
-            }
-            if (quorum != null) {
-                builder.quorum(quorum);
-            }
-            if (insecure) {
-                builder.insecure();
-            }
-            String shared = secret(settings);
-            if (shared != null) {
-                builder.secret(shared);
-            }
-        } catch (IllegalArgumentException e) {
-            throw FailedException.usage(e);
+        LockSettings all = named && cluster != null ? given.set("name", cluster) : given;
+        if (dns != null && !settings.outranks("peers", "dns")) {
+            all = all.set("dns", dns);
+        } else if (!peers.isEmpty()) {
+            all = all.set("peers", String.join(",", peers));
         }
-        return new ClusterPlace(cluster, builder);
+        if (bind != null) {
+            all = all.set("bind", bind);
+        }
+        if (quorum != null) {
+            all = all.set("quorum", quorum.toString());
+        }
+        if (settings.origin("detection") != Origin.DEFAULT) {
+            all = all.set("detection", detection.name().toLowerCase(Locale.ROOT));
+        }
+        return withSecret(insecure ? all.set("insecure", "true") : all, settings);
     }
 
-    private @Nullable String secret(Settings settings) {
+    private LockSettings withSecret(LockSettings all, Settings settings) {
         if (secret != null && settings.origin("secret") == Origin.COMMAND_LINE) {
             throw FailedException.usage(
                     "--secret is on the command line, which every user of this machine can read. Put"
@@ -169,21 +149,12 @@ final class ClusterOptions {
         }
         if (secretFile != null && (secret == null || settings.outranks("secret-file", "secret"))) {
             Passwords.refuseReadable("The secret file", secretFile, "");
-            return read(secretFile);
+            return all.set("secret-file", secretFile.toString());
         }
-        if (secret != null) {
-            settings.file("secret").ifPresent(file -> Passwords.refuseReadable("The configuration file", file, ""));
+        if (secret == null) {
+            return all;
         }
-        return secret;
-    }
-
-    /** Without the line's end, which editors and {@code echo} add. */
-    private static String read(Path file) {
-        return TextFile.read(file, LONGEST_SECRET, why -> unusable(file, why)).strip();
-    }
-
-    private static FailedException unusable(Path file, String why) {
-        return FailedException.usage("The secret file " + PrintableText.of(file.toString()) + " can't be used: " + why
-                + ". Correct it, or give --secret-file another one.");
+        settings.file("secret").ifPresent(file -> Passwords.refuseReadable("The configuration file", file, ""));
+        return all.set("secret", secret);
     }
 }

@@ -1,6 +1,6 @@
 package dev.highlander.cli.place;
 
-import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.lock.LockSettings;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import picocli.CommandLine.TypeConversionException;
 record LedgerOption(boolean kept, Optional<String> schema) {
     static final LedgerOption NONE = new LedgerOption(false, Optional.empty());
 
-    /** Of other tools these are switches, and nobody calls a schema so. */
+    /** Other tools take these words as switches, and nobody gives a schema such a name. */
     private static final Set<String> OTHER_SWITCHES = Set.of("yes", "no", "on", "off", "1", "0", "true", "false");
 
     static final class Converter implements ITypeConverter<LedgerOption> {
@@ -43,7 +43,7 @@ record LedgerOption(boolean kept, Optional<String> schema) {
         }
     }
 
-    /** Takes what is attached to the option only: the next word is another option, or the command. */
+    /** Takes only a value that is attached with =, because the next word is another option or the command. */
     static final class Attached implements IParameterPreprocessor {
         @Override
         public boolean preprocess(Stack<String> args, CommandSpec command, ArgSpec option, Map<String, Object> info) {
@@ -59,16 +59,17 @@ record LedgerOption(boolean kept, Optional<String> schema) {
         return other instanceof LedgerOption option && option.kept == kept && option.schema.equals(schema);
     }
 
-    /** Picocli calls it at each start. */
+    /** Written by hand, because picocli calls it at each start and the generated one is slow to link. */
     @Override
     public int hashCode() {
         return 31 * schema.hashCode() + Boolean.hashCode(kept);
     }
 
-    PostgresLocks.Builder addTo(PostgresLocks.Builder builder) {
+    LockSettings addTo(LockSettings settings) {
         if (!kept) {
-            return builder;
+            return settings;
         }
-        return schema.isPresent() ? builder.ledger(schema.get()) : builder.ledger();
+        LockSettings withLedger = settings.set("ledger", "true");
+        return schema.isPresent() ? withLedger.set("ledger-schema", schema.get()) : withLedger;
     }
 }

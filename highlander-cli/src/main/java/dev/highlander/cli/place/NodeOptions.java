@@ -4,6 +4,7 @@ import dev.highlander.cli.input.Converters;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Node;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -52,20 +53,16 @@ public final class NodeOptions {
         return node == null ? Node.here() : node;
     }
 
-    Lease lease() {
-        return lease == null ? Lease.DEFAULT : lease;
+    Optional<Lease> lease() {
+        return Optional.ofNullable(lease);
     }
 
-    public LedgerOption ledger() {
+    LedgerOption ledger() {
         return ledger;
     }
 
     public boolean keepsLedger() {
         return ledger.kept();
-    }
-
-    boolean hasLease() {
-        return lease != null;
     }
 
     /** Zero for ever. */

@@ -1,62 +1,137 @@
 package dev.highlander.cli.place;
 
+import dev.highlander.Standstill;
+import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
-import dev.highlander.cli.report.HistoryText;
 import dev.highlander.cli.report.StatusSource;
-import dev.highlander.lock.Guarantee;
-import dev.highlander.lock.Key;
+import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
-import dev.highlander.lock.Messages;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Node;
-import dev.highlander.lock.Notes;
-import dev.highlander.postgres.PostgresRuns;
+import dev.highlander.spi.Explanation;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockService.Visit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** The lock service that keeps the keys of a namespace. It also tells who holds what. */
-public interface Place extends StatusSource {
-    /** The lock service there; an outage is no exception. */
-    Locks open(Node node, Lease lease);
+/** The lock service that the options name. Each of its failures becomes a {@link FailedException} with an exit status. */
+public final class Place implements StatusSource {
+    /** Peers find each other within this time, if there are any. */
+    private static final Duration BRIEF = Duration.ofSeconds(1);
 
-    /** Tells of a wait that belongs to the beginning there, and would look like a fault. */
-    default void tellWait(Locks opened, Narrator narrator) {}
+    private final LockService service;
+    private final Drivers drivers;
+    private @Nullable KeyDirectory directory;
 
-    /** The table of how runs ended, beside the ledger; empty without a ledger. */
-    default Optional<PostgresRuns> runs() {
-        return Optional.empty();
+    /** A call that contacts the lock service. */
+    interface Call<T> {
+        T call() throws InterruptedException;
     }
 
-    /**
-     * The latest terms there, the latest first.
-     *
-     * @throws FailedException if nobody can be asked
-     */
-    default List<HistoryText.Row> history(Optional<Key> key, int limit) {
-        throw FailedException.usage(
-                "There is no history here: the ledger is a table of --postgres. Leave --local, --cluster and --jdbc out.");
+    Place(LockService service, Drivers drivers) {
+        this.service = service;
+        this.drivers = drivers;
     }
 
-    /**
-     * What is promised there.
-     *
-     * @throws FailedException if a setting contradicts it
-     */
-    Guarantee guarantee(Lease lease);
-
-    /**
-     * An exchange of messages with the nodes there.
-     *
-     * @param <T> the result
-     */
-    @FunctionalInterface
-    interface Talk<T> {
-        /** {@code patience} is how long an answer may take there. */
-        T with(Messages nodes, Optional<Notes> notes, Duration patience) throws InterruptedException;
+    /** Returns the lease that the options give, or else the lock service's own. */
+    public Lease lease(NodeOptions how) {
+        return how.lease().orElse(service.defaultLease());
     }
 
-    /** Lets {@code talk} exchange messages with the nodes there. */
-    <T> T talk(Talk<T> talk) throws InterruptedException;
+    public boolean isPeerToPeer() {
+        return service.isPeerToPeer();
+    }
+
+    /** Connects a node. An outage is no exception. */
+    public Locks open(Node node, Lease lease) {
+        drivers.loadJdbcDriver();
+        try {
+            return service.open(node, lease);
+        } catch (IllegalArgumentException e) {
+            throw FailedException.usage(e);
+        }
+    }
+
+    /** Explains the first wait of a peer that finds no others, which would look like a fault. */
+    public void tellWait(Locks opened, Narrator narrator) {
+        if (service.isPeerToPeer()) {
+            narrator.after(BRIEF, () -> {
+                if (opened.condition().equals(Condition.connecting())) {
+                    narrator.say("looking for other nodes of the cluster, for some seconds");
+                }
+            });
+        }
+    }
+
+    /** Puts the guarantee into words. {@code connected} is a node that may know more than the options say. */
+    public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
+        return translated(() -> service.explain(lease, stop, connected));
+    }
+
+    /** The tables of terms and runs, which only Postgres has. */
+    public Optional<Ledger> ledger() {
+        return Ledger.of(service);
+    }
+
+    /** Lets {@code visit} exchange messages with the nodes. */
+    public <T> T talk(Visit<T> visit) {
+        return ask(() -> service.visit(visit));
+    }
+
+    @Override
+    public List<Row> read() {
+        return rows(ask(() -> directory().read()));
+    }
+
+    @Override
+    public List<Row> glance() {
+        return rows(ask(() -> directory().glance()));
+    }
+
+    @Override
+    public List<Standstill> standstills() {
+        return ask(() -> StatusReader.standstills(service));
+    }
+
+    /** Keeps one directory, because it may remember its last reading. */
+    private KeyDirectory directory() {
+        if (directory == null) {
+            directory = service.keyDirectory();
+        }
+        return directory;
+    }
+
+    private static List<Row> rows(List<KeyDirectory.Entry> entries) {
+        return StatusReader.withoutLookAlikes(entries).stream().map(Row::of).toList();
+    }
+
+    private <T> T ask(Call<T> question) {
+        drivers.loadJdbcDriver();
+        return translated(question);
+    }
+
+    static <T> T translated(Call<T> call) {
+        try {
+            return call.call();
+        } catch (LocksUnavailableException e) {
+            throw new FailedException(ExitStatus.UNAVAILABLE, String.valueOf(e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            throw FailedException.usage(e);
+        } catch (UnsupportedOperationException e) {
+            throw FailedException.usage(String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("Nobody interrupts this thread.", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return service.toString();
+    }
 }

@@ -2,20 +2,19 @@ package dev.highlander.cli.place;
 
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Passwords;
+import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
-import dev.highlander.cli.report.Explanation.Stop;
-import dev.highlander.cli.report.PlaceTexts;
-import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocalLocks;
+import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.DatabaseUrl;
-import dev.highlander.postgres.PostgresBounds;
-import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.postgres.internal.provider.PostgresService;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider;
+import dev.highlander.spi.LockServices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
 /** The options that say where keys are kept; the same for all commands. */
 public final class PlaceOptions implements Settings.Aware {
     private static final String VARIABLE = "DATABASE_URL";
-    /** What is wrong with the service's variable can be set right here without changing the service. */
+    /** This variable corrects a wrong DATABASE_URL without changing the service that owns it. */
     private static final String OWN_VARIABLE = "HIGHLANDER_POSTGRES";
 
     /** Only Postgres has a history. These options are refused there, with the reason. */
@@ -45,21 +45,33 @@ public final class PlaceOptions implements Settings.Aware {
                     ClusterOptions.ABOUT_IT.stream())
             .collect(Collectors.toUnmodifiableSet());
 
+    /** The provider that the options name, and the class loader that found it. */
+    private record Found(LockServiceProvider provider, ClassLoader loader) {}
+
     private Settings settings = Settings.none();
+    private @Nullable Found found;
+
+    @Option(
+            names = "--locks",
+            paramLabel = "URL",
+            order = 9,
+            description = "Keep keys in this lock service: postgres://user@host/database, jdbc:mysql://host/database,"
+                    + " cluster://NAME?peers=HOST:PORT, file:///DIR, or the URL of a lock service in the folder of"
+                    + " --drivers. Without --locks or a short form of it, DATABASE_URL names a Postgres.")
+    private @Nullable String locks;
 
     @Option(
             names = "--postgres",
             paramLabel = "URL",
             order = 10,
-            description = "Keep keys in this Postgres: postgres://user@host:5432/database or"
-                    + " jdbc:postgresql://host:5432/database. Without --postgres, --local, --cluster and --jdbc, DATABASE_URL"
-                    + " says where.")
+            description = "Like --locks, for a Postgres: postgres://user@host:5432/database or"
+                    + " jdbc:postgresql://host:5432/database.")
     private @Nullable String postgres;
 
     @Option(
             names = "--local",
             order = 11,
-            description = "Keep keys in lock files of this machine: unique among its processes only.")
+            description = "Short for --locks file:, which keeps keys in lock files: unique on this machine only.")
     private boolean local;
 
     @Option(
@@ -73,7 +85,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--jdbc",
             paramLabel = "URL",
             order = 12,
-            description = "Keep keys in tables of this SQL database: jdbc:mysql://host/database, say.")
+            description = "Like --locks, for tables of any SQL database, such as jdbc:mysql://host/database.")
     private @Nullable String jdbc;
 
     @Option(
@@ -87,7 +99,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--drivers",
             paramLabel = "DIR",
             order = 12,
-            description = "With --jdbc: the folder with the jar of the database's JDBC driver. Default:"
+            description = "The folder with the jars of JDBC drivers and of further lock services. Default:"
                     + " /usr/local/lib/highlander/drivers.")
     private @Nullable Path drivers;
 
@@ -135,29 +147,33 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     public boolean isLocal() {
-        return chosen().filter("local"::equals).isPresent();
+        return is("file");
     }
 
-    public boolean isCluster() {
-        return chosen().filter("cluster"::equals).isPresent();
+    private boolean is(String kind) {
+        return provider().name().equals(kind);
     }
 
-    private boolean isJdbc() {
-        return chosen().filter("jdbc"::equals).isPresent();
-    }
-
-    /** The chosen place if that is not a Postgres, else empty. */
+    /** The option that has chosen a lock service other than Postgres, else an empty text. */
     public String otherThanPostgres() {
-        return chosen().filter(place -> !place.equals("postgres")).orElse("");
+        return is("postgres") ? "" : chosen();
     }
 
-    /** Of the options that say where keys are kept, the one from the earliest place. */
-    private Optional<String> chosen() {
-        return given().stream().min(Comparator.comparing(settings::origin));
+    /** Names the choice of a lock service in a message. */
+    public String shown() {
+        return chosen().equals("locks") ? "the URL of " + settings.shown("locks") : "--" + chosen();
+    }
+
+    /** The option that chooses the lock service. If several do, the one from the earliest place counts. */
+    private String chosen() {
+        return given().stream().min(Comparator.comparing(settings::origin)).orElse("postgres");
     }
 
     private List<String> given() {
         List<String> given = new ArrayList<>();
+        if (locks != null) {
+            given.add("locks");
+        }
         if (local) {
             given.add("local");
         }
@@ -173,9 +189,52 @@ public final class PlaceOptions implements Settings.Aware {
         return given;
     }
 
-    /** The lease where none is given depends on where keys are kept. */
-    public Lease lease(NodeOptions how) {
-        return isCluster() && !how.hasLease() ? cluster.lease() : how.lease();
+    private LockServiceProvider provider() {
+        return found().provider;
+    }
+
+    private Found found() {
+        if (found == null) {
+            refuseTwo();
+            ClassLoader own = PlaceOptions.class.getClassLoader();
+            found = locks != null && chosen().equals("locks")
+                    ? accepting(locks.strip(), own)
+                    : new Found(
+                            services(own, Map.of())
+                                    .named(chosen().equals("local") ? "file" : chosen())
+                                    .orElseThrow(),
+                            own);
+        }
+        return found;
+    }
+
+    /** Opens the jars of {@code --drivers} only for a URL that no built-in lock service accepts. */
+    private Found accepting(String url, ClassLoader own) {
+        try {
+            Optional<LockServiceProvider> builtIn = services(own, Map.of()).accepting(url);
+            if (builtIn.isPresent()) {
+                return new Found(builtIn.get(), own);
+            }
+            ClassLoader further = Drivers.lockServices(driversFolder());
+            return new Found(services(further, Map.of()).provider(url), further);
+        } catch (IllegalArgumentException e) {
+            throw invalid(
+                    settings.shown("locks"),
+                    e,
+                    url.matches("(?s)[A-Za-z][A-Za-z0-9+.-]*:.*")
+                            ? " Jars of further lock services go into "
+                                    + PrintableText.of(driversFolder().toString())
+                                    + ", or into the folder that --drivers names."
+                            : "");
+        }
+    }
+
+    private LockServices services(ClassLoader loader, Map<String, String> environment) {
+        return LockServices.of(new CommandContext(loader, environment, settings));
+    }
+
+    private Path driversFolder() {
+        return drivers == null ? Drivers.USUAL_FOLDER : drivers;
     }
 
     /** Whether anything says where keys are kept. */
@@ -183,21 +242,19 @@ public final class PlaceOptions implements Settings.Aware {
         return !given().isEmpty() || !environment.getOrDefault(VARIABLE, "").isBlank();
     }
 
-    /** A lease has no meaning with lock files, unless those were chosen in an earlier place than it. */
+    /** Refuses a lease for lock files, unless they were chosen in an earlier place than the lease. */
     public void refuseLease(NodeOptions how) {
-        if (isLocal() && how.hasLease() && !settings.outranks("local", "lease")) {
-            throw FailedException.usage(
-                    "--lease has no meaning with --local, where a key can't be lost while its process"
-                            + " lives. Leave it out.");
+        if (how.lease().isPresent() && isLocal() && !settings.outranks(chosen(), "lease")) {
+            throw FailedException.usage("--lease has no meaning with " + shown()
+                    + ", where a key can't be lost while its process lives. Leave it out.");
         }
     }
 
-    /** Nor has a ledger, except in Postgres. */
+    /** Refuses a ledger outside of Postgres, by the same rule. */
     public void refuseLedger(NodeOptions how) {
-        String other = otherThanPostgres();
-        if (!other.isEmpty() && how.ledger().kept() && !settings.outranks(other, "ledger")) {
+        if (how.keepsLedger() && !is("postgres") && !settings.outranks(chosen(), "ledger")) {
             throw FailedException.usage(
-                    "--ledger has no meaning with --" + other + ": the ledger is a table of --postgres. Leave it out.");
+                    "--ledger has no meaning with " + shown() + ": the ledger is a table of --postgres. Leave it out.");
         }
     }
 
@@ -208,11 +265,11 @@ public final class PlaceOptions implements Settings.Aware {
     public String scope(Key key, Locks locks) {
         String place = locks instanceof LocalLocks files
                 ? "files " + identity(files.directory())
-                : chosen().orElse("postgres");
+                : provider().name();
         return place + "\n" + namespace + "\n" + key.normal();
     }
 
-    /** Its device and number where the system has them: containers have directories of the same name. */
+    /** Identifies a directory by its device and number if possible, because containers have directories of the same name. */
     private static String identity(Path directory) {
         try {
             Object number =
@@ -229,80 +286,73 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     /**
-     * Where keys are kept.
+     * Returns the place of the keys for a node.
      *
-     * @param guard the last to die of what is run, if that listens for other nodes; null if none will
-     * @throws FailedException if that is not to be known, or would give a secret away
+     * @param guard announces the guard of the command to other nodes; null if it does not listen
+     * @throws FailedException if the options name no lock service, contradict each other, or would give a secret away
      */
     public Place place(
             Map<String, String> environment, NodeOptions how, @Nullable Supplier<@Nullable Announcement> guard) {
-        refuseTwo();
         refuseUnrelated();
         Addresses.forgetSoon();
-        if (isLocal()) {
-            if (directory != null && directory.toString().isBlank()) { // would be wherever each is started
+        LockSettings all = withOptions(LockSettings.of(url(environment)).namespace(namespace), how);
+        LockService service;
+        try {
+            service = services(found().loader, environment).configure(provider(), all);
+        } catch (IllegalArgumentException e) {
+            throw given().isEmpty()
+                    ? invalid(VARIABLE, e, " Or set " + OWN_VARIABLE + ", which is for highlander alone.")
+                    : all.values().isEmpty() || is("postgres")
+                            ? invalid(settings.shown(chosen()), e, "")
+                            : FailedException.usage(e);
+        }
+        if (service.urlHasSecret() && !given().isEmpty()) {
+            refuseVisible();
+        }
+        if (is("postgres") && service instanceof PostgresService postgres) {
+            postgres.url().warnings().forEach(warning -> settings.warn(warning.what() + " " + warning.remedy()));
+            service = postgres.with(Passwords.complete(postgres.url(), environment, settings::warn), guard);
+        }
+        String jdbcUrl = is("jdbc") ? all.url().substring(all.url().indexOf("jdbc:")) : null;
+        return new Place(service, new Drivers(driversFolder(), jdbcUrl));
+    }
+
+    /** Returns a Postgres that can be explained although no option names one. */
+    public Place anyPostgres(NodeOptions how) {
+        return place(Map.of(VARIABLE, "jdbc:postgresql://localhost/any", "PGPASSWORD", "none"), how, null);
+    }
+
+    private String url(Map<String, String> environment) {
+        return switch (chosen()) {
+            case "locks" -> Objects.requireNonNull(locks);
+            case "jdbc" -> Objects.requireNonNull(jdbc);
+            case "local" -> "file:";
+            case "cluster" -> "cluster:";
+            default -> postgres != null ? postgres : fromEnvironment(environment);
+        };
+    }
+
+    /** Translates the options that belong to one kind of lock service into its settings. */
+    private LockSettings withOptions(LockSettings given, NodeOptions how) {
+        if (directory != null && isLocal()) {
+            if (directory.toString().isBlank()) { // would be the working directory of each process
                 throw FailedException.usage(settings.shown("directory")
                         + " is empty. Give the directory of the lock files, or leave it out for this user's own.");
             }
-            return new LocalPlace(namespace, directory);
+            return given.set("directory", directory.toString());
         }
-        if (directory != null && !settings.outranks(chosen().orElse("postgres"), "directory")) {
-            throw FailedException.usage(settings.shown("directory")
-                    + " says where the lock files of --local are, but --local is not given. Give both or neither.");
+        if (is("jdbc")) {
+            LockSettings all = jdbcSchema == null ? given : given.set("schema", jdbcSchema);
+            return notReplicated ? all.set("not-replicated", "true") : all;
         }
-        if (isCluster()) {
-            return cluster.place(namespace, settings);
+        if (is("cluster")) {
+            return cluster.addTo(given, chosen().equals("cluster"), settings);
         }
-        if (jdbc != null && isJdbc()) {
-            return jdbcPlace(jdbc);
-        }
-        DatabaseUrl url = postgres != null
-                ? url(settings.shown("postgres"), postgres, "", environment)
-                : fromEnvironment(environment);
-        if (postgres != null && Passwords.isIn(url)) {
-            refuseVisible(
-                    "postgres",
-                    "DATABASE_URL or into a file that --config names, or the password into ~/.pgpass or PGPASSWORD");
-        }
-        url.warnings().forEach(warning -> settings.warn(warning.what() + " " + warning.remedy()));
-        DatabaseUrl complete = Passwords.complete(url, environment, settings::warn);
-        return new PostgresPlace(namespace, complete, how.ledger(), guard);
-    }
-
-    private Place jdbcPlace(String url) {
-        if (!url.startsWith("jdbc:")) {
-            throw FailedException.usage(
-                    "Invalid value of " + settings.shown("jdbc") + ": Write a URL such as jdbc:mysql://host/database.");
-        }
-        Path folder = drivers == null ? JdbcDrivers.USUAL_FOLDER : drivers;
-        JdbcPlace place = JdbcPlace.of(namespace, url, jdbcSchema, folder, notReplicated, settings);
-        if (place.hasPassword()) {
-            refuseVisible("jdbc", "HIGHLANDER_JDBC or into a file that --config names");
-        }
-        return place;
-    }
-
-    /**
-     * What is explained of such a place.
-     *
-     * @param asked the lock service there, if it was connected to
-     */
-    public PlaceTexts texts(Guarantee guarantee, Lease lease, Stop stop, NodeOptions how, @Nullable Locks asked) {
-        if (isLocal()) {
-            return new LocalTexts(guarantee, stop);
-        }
-        if (isCluster()) {
-            return new ClusterTexts(guarantee, stop);
-        }
-        if (isJdbc()) {
-            return new JdbcTexts(guarantee, stop);
-        }
-        PostgresBounds bounds = asked instanceof PostgresLocks locks ? locks.bounds() : new PostgresBounds(lease);
-        return new PostgresTexts(bounds, guarantee, stop, how.ledger().kept(), asked != null);
+        return is("postgres") ? how.ledger().addTo(given) : given;
     }
 
     private void refuseTwo() {
-        String first = chosen().orElse("");
+        String first = chosen();
         for (String other : given()) {
             if (!other.equals(first) && settings.origin(other) == settings.origin(first)) {
                 throw FailedException.usage("Both " + settings.shown(first) + " and " + settings.shown(other)
@@ -311,15 +361,20 @@ public final class PlaceOptions implements Settings.Aware {
         }
     }
 
-    /** What is on the command line counts, or is refused; a file may be for several commands. */
+    /** Refuses options on the command line that would have no effect. A file may have them for other commands. */
     public void refuseUnrelated() {
-        for (String option : isJdbc() ? List.<String>of() : List.of("jdbc-schema", "drivers", "not-replicated")) {
-            if (settings.origin(option) == Origin.COMMAND_LINE) {
+        if (directory != null && !isLocal() && !settings.outranks(chosen(), "directory")) {
+            throw FailedException.usage(settings.shown("directory")
+                    + " says where the lock files of --local are, but --local is not given. Give both or neither.");
+        }
+        for (String option : is("jdbc") ? List.<String>of() : List.of("jdbc-schema", "drivers", "not-replicated")) {
+            boolean findsLockService = option.equals("drivers") && chosen().equals("locks");
+            if (settings.origin(option) == Origin.COMMAND_LINE && !findsLockService) {
                 throw FailedException.usage(settings.shown(option)
                         + " is about the database of --jdbc, but --jdbc is not given. Give both or neither.");
             }
         }
-        for (String option : isCluster() ? List.<String>of() : ClusterOptions.ABOUT_IT) {
+        for (String option : is("cluster") ? List.<String>of() : ClusterOptions.ABOUT_IT) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {
                 throw FailedException.usage(settings.shown(option)
                         + " is about a peer cluster, but --cluster is not given. Give both or neither.");
@@ -327,8 +382,12 @@ public final class PlaceOptions implements Settings.Aware {
         }
     }
 
-    /** {@code elsewhere} is where the URL of {@code option} may be, which has a password. */
-    private void refuseVisible(String option, String elsewhere) {
+    /** Refuses a URL with a password where other users can read it. */
+    private void refuseVisible() {
+        String option = chosen();
+        String elsewhere = option.equals("postgres")
+                ? "DATABASE_URL or into a file that --config names, or the password into ~/.pgpass or PGPASSWORD"
+                : Settings.variable(option) + " or into a file that --config names";
         if (settings.origin(option) == Origin.COMMAND_LINE && !visiblePassword) {
             throw FailedException.usage("The URL of --" + option
                     + " has a password, and every user of this machine can read the command line. Put the URL into "
@@ -337,14 +396,13 @@ public final class PlaceOptions implements Settings.Aware {
         settings.file(option).ifPresent(Passwords::refuseReadable);
     }
 
-    private static DatabaseUrl fromEnvironment(Map<String, String> environment) {
+    private static String fromEnvironment(Map<String, String> environment) {
         String url = environment.get(VARIABLE);
         if (url == null || url.isBlank()) {
-            throw FailedException.usage("Nothing says where keys are kept. Give --postgres URL, set " + VARIABLE
-                    + " in the environment, or give --local for this machine alone. Or give --jdbc URL for another SQL"
-                    + " database, or --cluster NAME for a cluster without a server." + ofVariablesAlone(environment));
+            throw FailedException.usage("Nothing says where keys are kept. Give --locks URL, set " + VARIABLE
+                    + " in the environment, or give --local for this machine alone." + ofVariablesAlone(environment));
         }
-        return url(VARIABLE, url, " Or set " + OWN_VARIABLE + ", which is for highlander alone.", environment);
+        return url;
     }
 
     /** PGHOST and others complete a URL. Without one they may be there for other programs. */
@@ -356,12 +414,8 @@ public final class PlaceOptions implements Settings.Aware {
                 .orElse("");
     }
 
-    /** {@code otherwise} is what else would help. */
-    private static DatabaseUrl url(String from, String url, String otherwise, Map<String, String> environment) {
-        try {
-            return DatabaseUrl.parse(url, environment);
-        } catch (IllegalArgumentException e) {
-            throw FailedException.usage("Invalid value of " + from + ": " + e.getMessage() + otherwise);
-        }
+    private static FailedException invalid(String source, IllegalArgumentException why, String furtherRemedy) {
+        return FailedException.usage(
+                "Invalid value of " + source + ": " + FailedException.usage(why).getMessage() + furtherRemedy);
     }
 }

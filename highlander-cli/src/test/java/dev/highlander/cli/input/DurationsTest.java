@@ -3,6 +3,7 @@ package dev.highlander.cli.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.highlander.spi.Explanation;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,6 @@ class DurationsTest {
         "PT1H1S, 1 h 1 min",
     })
     void rounds_a_limit_up(Duration limit, String expected) {
-        assertThat(Durations.atMost(limit)).isEqualTo(expected);
+        assertThat(Explanation.atMost(limit)).isEqualTo(expected);
     }
 }

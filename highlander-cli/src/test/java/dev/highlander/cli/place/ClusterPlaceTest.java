@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.cli.StubLocks;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Narrator;
-import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.LockServices;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
@@ -21,12 +24,13 @@ class ClusterPlaceTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         StubLocks locks = new StubLocks();
         locks.condition = Condition.connecting();
+        LockService cluster = LockServices.of(Context.PLAIN).find(LockSettings.of("cluster://orders"));
         try (Narrator narrator = new Narrator(new PrintStream(err, true), false, LogFormat.TEXT, Map.of())) {
-            new ClusterPlace("orders", ClusterLocks.builder()).tellWait(locks, narrator);
+            new Place(cluster, new Drivers(Drivers.USUAL_FOLDER, null)).tellWait(locks, narrator);
 
             Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> err.size() > 0);
         }
         assertThat(err.toString(Charset.defaultCharset()).lines())
-                .containsExactly("highlander: looking for other nodes of the cluster orders, for some seconds");
+                .containsExactly("highlander: looking for other nodes of the cluster, for some seconds");
     }
 }

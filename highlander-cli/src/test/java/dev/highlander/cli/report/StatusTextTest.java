@@ -94,28 +94,4 @@ class StatusTextTest {
                 .last()
                 .isEqualTo("The node web-1 is drained since 2026-01-02T03:04:04Z, by anna.");
     }
-
-    @Test
-    void a_key_with_a_blank_at_its_end_is_shown_once() {
-        Row waits = row("job", "new", List.of("third"));
-        Row runs = row("job ", "old", List.of("new"));
-        Row other = row("other", "new", List.of());
-
-        assertThat(StatusSource.withoutLookAlikes(List.of(waits, other, runs)))
-                .containsExactly(row("job ", "old", List.of("third", "new")), other);
-        assertThat(StatusSource.withoutLookAlikes(
-                        List.of(row("job", "new", List.of()), row("job ", "new", List.of("old")))))
-                .containsExactly(row("job", "new", List.of("old")));
-    }
-
-    private static Row row(String key, String node, List<String> waiting) {
-        return new Row(
-                key,
-                "running",
-                Optional.of(node),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                Optional.of(waiting));
-    }
 }

@@ -1,9 +1,11 @@
 package dev.highlander.cli.report;
 
-import dev.highlander.cli.input.Durations;
+import static dev.highlander.spi.Explanation.atMost;
+
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.ListenAddress;
+import dev.highlander.spi.Explanation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,18 +15,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a configuration guarantees and costs, for people and for programs.
+ * The output of {@code highlander explain}: the guarantee and the costs of a configuration, as text or JSON.
  *
  * @param place where keys are kept
- * @param found what a try has found; null if there was none
+ * @param texts the lock service's part
+ * @param found the result of a trial connection; null if there was none
  */
-public record Explanation(
+public record ExplainReport(
         String place,
         String namespace,
         String node,
-        Guarantee guarantee,
         Stop stop,
-        PlaceTexts texts,
+        Explanation texts,
         @Nullable Finding found) {
     /** The time from the grant of a key to the first sign of a small command, on an idle machine. {@code CommandDrill} measures it. */
     private static final Duration START = Duration.ofMillis(100);
@@ -44,27 +46,29 @@ public record Explanation(
             boolean killedOnLoss,
             String afterFreeze,
             @Nullable ListenAddress listen) {
-        /** When the key is lost, the command has no more than the lease leaves. */
-        public Duration graceOnLoss(Lease lease) {
-            Duration budget = Duration.ofNanos(lease.stopBudget());
-            return killedOnLoss ? Duration.ZERO : grace.compareTo(budget) < 0 ? grace : budget;
+        public Explanation.Stop forLockService() {
+            return new Explanation.Stop(grace, killedOnLoss, listen != null);
         }
     }
 
     /**
-     * What a try has found.
+     * The result of a trial connection.
      *
      * @param condition in the words of the lock service
-     * @param roundTrip of a question; null if none was answered
+     * @param roundTrip the time of a question; null if none was answered
      */
     public record Finding(String condition, @Nullable Duration roundTrip) {}
 
-    public Explanation with(Finding finding) {
-        return new Explanation(place, namespace, node, guarantee, stop, texts, finding);
+    public ExplainReport with(Finding finding) {
+        return new ExplainReport(place, namespace, node, stop, texts, finding);
+    }
+
+    private Guarantee guarantee() {
+        return texts.guarantee();
     }
 
     private @Nullable Duration lease() {
-        return guarantee.lease().map(Lease::length).orElse(null);
+        return guarantee().lease().map(Lease::length).orElse(null);
     }
 
     /** The longest from a signal until the process has ended: the grace, the scripts, and the release within a lease. */
@@ -82,18 +86,18 @@ public record Explanation(
         }
         Duration lease = lease();
         if (stopWithin != null && longestStop().compareTo(stopWithin) > 0) {
-            broken.add("--stop-within: grace " + Durations.atMost(stop.grace)
-                    + (stop.scripts.isZero() ? "" : " + scripts of --on-change " + Durations.atMost(stop.scripts))
-                    + (lease == null ? "" : " + lease " + Durations.atMost(lease))
-                    + " ≤ " + Durations.atMost(stopWithin) + " does not hold, since the left side is "
-                    + Durations.atMost(longestStop()) + ". Allow more time for a stop, or give a shorter --grace"
+            broken.add("--stop-within: grace " + atMost(stop.grace)
+                    + (stop.scripts.isZero() ? "" : " + scripts of --on-change " + atMost(stop.scripts))
+                    + (lease == null ? "" : " + lease " + atMost(lease))
+                    + " ≤ " + atMost(stopWithin) + " does not hold, since the left side is "
+                    + atMost(longestStop()) + ". Allow more time for a stop, or give a shorter --grace"
                     + (lease == null ? "." : " or --lease."));
         }
         if (found != null && found.roundTrip != null && lease != null) {
             Duration limit = Duration.ofNanos(new Lease(lease).replyLimit());
             if (found.roundTrip.multipliedBy(2).compareTo(limit) > 0) {
-                broken.add("--lease: 2 × round trip " + Durations.atMost(found.roundTrip) + " ≤ 0.3 × lease "
-                        + Durations.atMost(lease) + " does not hold, so a little load would lose the key. Give a"
+                broken.add("--lease: 2 × round trip " + atMost(found.roundTrip) + " ≤ 0.3 × lease "
+                        + atMost(lease) + " does not hold, so a little load would lose the key. Give a"
                         + " longer --lease, or bring the node closer to the database.");
             }
         }
@@ -104,24 +108,24 @@ public record Explanation(
         List<String> lines = new ArrayList<>();
         Duration lease = lease();
         lines.add(place + ", namespace " + namespace + ", node " + node);
-        lines.add((lease == null ? "Grace " : "Lease " + Durations.atMost(lease) + texts.lease() + ", grace ")
-                + Durations.atMost(stop.grace) + ".");
+        lines.add((lease == null ? "Grace " : "Lease " + atMost(lease) + texts.afterLease() + ", grace ")
+                + atMost(stop.grace) + ".");
         lines.add("");
         lines.add("What is guaranteed");
-        lines.add("  One copy of the command while all is well" + texts.whileWell() + ".");
-        lines.add("  " + (guarantee.neverTwo() ? "Never two" : "Two copies are possible") + "; worst overlap "
-                + guarantee
+        lines.add("  One copy of the command while all is well" + texts.afterOneCopy() + ".");
+        lines.add("  " + (guarantee().neverTwo() ? "Never two" : "Two copies are possible") + "; worst overlap "
+                + guarantee()
                         .bounds()
                         .overlap()
-                        .map(most -> most.isZero() ? "0 s" : Durations.atMost(most))
+                        .map(most -> most.isZero() ? "0 s" : atMost(most))
                         .orElse("without bound")
-                + texts.overlap() + ".");
+                + texts.afterOverlap() + ".");
         if (lease != null) {
             lines.add("  A machine that was frozen for longer than the lease resumes with the old command: "
                     + stop.afterFreeze + ".");
         }
         lines.add(
-                guarantee.tokensFence()
+                guarantee().tokensFence()
                         ? "  Tokens fence: HIGHLANDER_TOKEN grows with each term, and a resource may refuse a smaller one."
                         : "  Tokens do not fence: they grow while the cluster is whole.");
         lines.add("");
@@ -130,8 +134,7 @@ public record Explanation(
         texts.cases()
                 .forEach(each -> lines.add("  " + each.what() + "\n      its copy: " + each.copy()
                         + "\n      the next one: " + each.next()));
-        lines.add("  Add about " + Durations.atMost(START)
-                + " for the start of the command, and more on a busy machine.");
+        lines.add("  Add about " + atMost(START) + " for the start of the command, and more on a busy machine.");
         lines.add("");
         lines.add("What it costs");
         texts.costs().forEach(each -> lines.add("  " + each));
@@ -139,9 +142,8 @@ public record Explanation(
             lines.add("  A guard that is a small JVM, and answers other nodes at " + stop.listen
                     + (stop.listen.isLoopback() ? ", a loopback address: only those on this machine." : "."));
         }
-        lines.add(
-                "  Up to " + Durations.atMost(longestStop()) + " from SIGTERM until the process has ended: give it that"
-                        + " time, in terminationGracePeriodSeconds or TimeoutStopSec.");
+        lines.add("  Up to " + atMost(longestStop()) + " from SIGTERM until the process has ended: give it that"
+                + " time, in terminationGracePeriodSeconds or TimeoutStopSec.");
         lines.add("");
         lines.add("What that rests on");
         texts.assumptions().forEach(each -> lines.add("  " + each));
@@ -159,7 +161,7 @@ public record Explanation(
                         + (lease == null
                                 ? "."
                                 : "; one that takes "
-                                        + Durations.atMost(Duration.ofNanos(new Lease(lease).replyLimit()))
+                                        + atMost(Duration.ofNanos(new Lease(lease).replyLimit()))
                                         + " loses the key."));
             }
         }
@@ -171,14 +173,14 @@ public record Explanation(
         json.put("place", place);
         json.put("namespace", namespace);
         json.put("node", node);
-        json.put("neverTwo", guarantee.neverTwo());
-        json.put("tokensFence", guarantee.tokensFence());
-        json.put("worstOverlapMillis", millis(guarantee.bounds().overlap().orElse(null)));
+        json.put("neverTwo", guarantee().neverTwo());
+        json.put("tokensFence", guarantee().tokensFence());
+        json.put("worstOverlapMillis", millis(guarantee().bounds().overlap().orElse(null)));
         json.put("leaseMillis", millis(lease()));
         json.put("graceMillis", millis(stop.grace));
         json.put(
                 "graceOnLossMillis",
-                millis(guarantee.lease().map(stop::graceOnLoss).orElse(null)));
+                millis(guarantee().lease().map(texts.stop()::graceOnLoss).orElse(null)));
         json.put("onLoss", stop.killedOnLoss ? "kill" : "term");
         json.put("listen", stop.listen == null ? null : stop.listen.toString());
         json.put("longestStopMillis", millis(longestStop()));
@@ -186,7 +188,7 @@ public record Explanation(
         texts.cases()
                 .forEach(each -> takeover.put(
                         each.id() + "Millis",
-                        millis(guarantee.bounds().takeoverAfter(each.mishap()).orElse(null))));
+                        millis(guarantee().bounds().takeoverAfter(each.mishap()).orElse(null))));
         json.put("takeover", takeover);
         json.put("startMillis", START.toMillis());
         json.putAll(texts.facts());

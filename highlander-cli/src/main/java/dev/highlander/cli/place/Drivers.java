@@ -24,29 +24,41 @@ import java.util.TreeSet;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Loads JDBC drivers from a folder. Only that of Postgres comes with highlander. */
-final class JdbcDrivers {
-    /** For all users of this machine. */
+/** The folder with the jars that do not come with highlander: JDBC drivers other than Postgres's, and lock services. */
+final class Drivers {
+    /** The default folder, for all users of this machine. */
     static final Path USUAL_FOLDER = Path.of("/usr/local/lib/highlander/drivers");
 
-    private JdbcDrivers() {}
+    private final Path folder;
+    private final @Nullable String jdbcUrl;
+
+    /** {@code jdbcUrl} is the URL that needs a JDBC driver, or null if the lock service needs none. */
+    Drivers(Path folder, @Nullable String jdbcUrl) {
+        this.folder = folder;
+        this.jdbcUrl = jdbcUrl;
+    }
+
+    /** Returns a class loader for the lock services in {@code folder}. They see the classes of highlander. */
+    static ClassLoader lockServices(Path folder) {
+        return new URLClassLoader(jars(folder), Drivers.class.getClassLoader());
+    }
 
     /**
-     * Makes sure that {@link DriverManager} has a driver for {@code url}.
+     * Makes sure that {@link DriverManager} has a driver for the URL, if it needs one.
      *
-     * @throws FailedException if there is none in {@code folder} either
+     * @throws FailedException if there is none in the folder either
      */
-    static void find(String url, Path folder) {
-        if (!hasDriver(url) && !load(url, folder)) {
+    void loadJdbcDriver() {
+        if (jdbcUrl != null && !hasDriver(jdbcUrl) && !load(jdbcUrl, folder)) {
             throw FailedException.usage("The folder " + PrintableText.of(folder.toString())
                     + (Files.isDirectory(folder)
                             ? " has no JDBC driver for "
                             : " does not exist. It is for the JDBC driver of ")
-                    + kind(url) + ". Put the driver's jar there, or name another folder by --drivers.");
+                    + kind(jdbcUrl) + ". Put the driver's jar there, or name another folder by --drivers.");
         }
     }
 
-    /** {@code jdbc:mysql}, say. The rest of a URL may have a password. */
+    /** Returns the scheme alone, such as {@code jdbc:mysql}, because the rest of a URL may contain a password. */
     private static String kind(String url) {
         return PrintableText.of(url.replaceFirst("(?s)^(jdbc:[^:/]*).*", "$1"));
     }
@@ -74,7 +86,7 @@ final class JdbcDrivers {
                     return true;
                 }
             } catch (ServiceConfigurationError | SQLException e) {
-                // Another driver, which lacks something.
+                // A driver for another database may lack a library.
             }
         }
     }
@@ -88,7 +100,7 @@ final class JdbcDrivers {
                 jars.add(jar.toUri().toURL());
             }
         } catch (IOException e) {
-            return new URL[0]; // said by who misses a driver
+            return new URL[0]; // The caller reports the missing driver.
         }
         return jars.toArray(URL[]::new);
     }
