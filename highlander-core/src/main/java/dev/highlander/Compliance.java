@@ -1,17 +1,11 @@
 package dev.highlander;
 
-import dev.highlander.MoveMessage.Begin;
-import dev.highlander.MoveMessage.End;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Notes;
-import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * The result of a request to drain a node or pause a key, or to end that. {@link Highlander#drain} and its neighbours
@@ -22,9 +16,6 @@ import java.util.concurrent.TimeoutException;
  * @param lasting whether the lock service has told it to nodes that start later
  */
 public record Compliance(List<String> nodes, List<String> busy, boolean lasting) {
-    private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final long REMEMBERED_WITHIN_SECONDS = 20;
-
     public Compliance {
         nodes = List.copyOf(nodes);
         busy = List.copyOf(busy);
@@ -42,41 +33,13 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
     public static Compliance begin(
             Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
             throws InterruptedException {
-        Standstill lasting = new Standstill(kind, name, asker, Time.system().instant(), true);
-        String note = MoveMessage.write(List.of(new Begin(lasting))).get(0);
-        boolean kept = keep(notes, lasting.id(), note);
-        return ask(
-                nodes,
-                new Begin(kept ? lasting : new Standstill(kind, name, asker, lasting.since(), false)),
-                answers,
-                kept);
+        return Requester.begin(nodes, notes, kind, name, asker, answers);
     }
 
     /** Ends a standstill. The rest is as with {@link #begin}. */
     public static Compliance end(
             Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
             throws InterruptedException {
-        boolean kept = keep(notes, Standstill.id(kind, name), "");
-        return ask(nodes, new End(kind, name, Time.system().instant(), asker), answers, kept);
-    }
-
-    private static Compliance ask(Messages nodes, MoveMessage request, Duration answers, boolean lasting)
-            throws InterruptedException {
-        return RequestRunner.run(
-                nodes,
-                now -> new StandstillMachine(
-                        request, lasting, now, Time.plus(now, answers.toNanos()), Time.plus(now, LONGEST_NANOS)));
-    }
-
-    private static boolean keep(Optional<Notes> notes, String id, String text) throws InterruptedException {
-        if (notes.isEmpty()) {
-            return false;
-        }
-        try {
-            return notes.get().keep(id, text).toCompletableFuture().get(REMEMBERED_WITHIN_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException(
-                    "The lock service can't be reached, so nobody was asked. Try again later.", e);
-        }
+        return Requester.end(nodes, notes, kind, name, asker, answers);
     }
 }

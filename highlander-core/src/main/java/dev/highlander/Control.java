@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,8 @@ final class Control {
     /** For the shared threads, which must not keep that of whichever application opened the first singleton. */
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
+    private final Function<String, RuntimeException> notHeld;
+    private final Supplier<List<LocalSingleton>> singletons = this::local;
     private final LocationRunner locations;
     private final Requests requests;
     private final Set<SingletonRunner> open = new HashSet<>();
@@ -40,17 +43,25 @@ final class Control {
      */
     record Threads(Agenda decisions, Errands errands, Agenda events, PlacementRunner placements) {}
 
-    /** {@code log} hears what becomes of the singletons. */
-    Control(Locks locks, System.Logger log) {
+    /**
+     * @param log gets the log lines of the singletons
+     * @param notHeld makes a {@link NotHeldException} from its message, because only the released package can call that constructor
+     */
+    Control(Locks locks, System.Logger log, Function<String, RuntimeException> notHeld) {
         this.locks = locks;
         this.time = locks.time();
         this.log = log;
-        this.locations = new LocationRunner(locks, this::open);
-        this.requests = new Requests(locks, this::open);
+        this.notHeld = notHeld;
+        this.locations = new LocationRunner(locks, singletons);
+        this.requests = new Requests(locks, singletons);
     }
 
     System.Logger log() {
         return log;
+    }
+
+    Function<String, RuntimeException> notHeld() {
+        return notHeld;
     }
 
     LocationRunner locations() {
@@ -76,7 +87,7 @@ final class Control {
                     decisions,
                     errands,
                     time.agenda("highlander-events " + node),
-                    new PlacementRunner(locks, this::open, decisions));
+                    new PlacementRunner(locks, singletons, decisions));
             threads = shared;
             leap = time.leap();
             steps = time.steps();
@@ -95,6 +106,10 @@ final class Control {
     }
 
     synchronized List<SingletonRunner> open() {
+        return List.copyOf(open);
+    }
+
+    private synchronized List<LocalSingleton> local() {
         return List.copyOf(open);
     }
 

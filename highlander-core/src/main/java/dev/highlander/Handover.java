@@ -2,7 +2,6 @@ package dev.highlander;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
-import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +38,7 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      */
     public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
             throws InterruptedException {
-        return RequestRunner.run(
-                nodes, now -> MoveMachine.stepDown(key.normal(), asker, now, Time.plus(now, patience.toNanos())));
+        return Requester.stepDown(nodes, key, asker, patience);
     }
 
     /**
@@ -51,7 +49,6 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      */
     public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
             throws InterruptedException {
-        return RequestRunner.run(
-                nodes, now -> MoveMachine.move(key.normal(), to, asker, now, Time.plus(now, patience.toNanos())));
+        return Requester.move(nodes, key, to, asker, patience);
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the child of a term from the hold that its lock service has granted. */
@@ -20,6 +21,7 @@ final class HeldTerm implements Term {
     private final Hold hold;
     private final String node;
     private final Time time;
+    private final Function<String, RuntimeException> notHeld;
     private final long token;
     private final Instant since;
     /** By places of their own: the same code may be given twice, and taken back once. */
@@ -32,14 +34,15 @@ final class HeldTerm implements Term {
     private volatile Runnable whenPublished = () -> {};
     private volatile long progressedAt = Long.MIN_VALUE;
 
-    HeldTerm(Hold hold, String node, Time time) {
-        this(hold, node, time, time.instant());
+    HeldTerm(Hold hold, String node, Time time, Function<String, RuntimeException> notHeld) {
+        this(hold, node, time, notHeld, time.instant());
     }
 
-    private HeldTerm(Hold hold, String node, Time time, Instant since) {
+    private HeldTerm(Hold hold, String node, Time time, Function<String, RuntimeException> notHeld, Instant since) {
         this.hold = hold;
         this.node = node;
         this.time = time;
+        this.notHeld = notHeld;
         this.token = hold.token();
         this.since = since;
     }
@@ -47,7 +50,7 @@ final class HeldTerm implements Term {
     /** The same term for another child, while this one is over. */
     HeldTerm again() {
         end();
-        return new HeldTerm(hold, node, time, since);
+        return new HeldTerm(hold, node, time, notHeld, since);
     }
 
     /** {@code code} is run whenever the child has published an address. */
@@ -102,7 +105,7 @@ final class HeldTerm implements Term {
     public void ensureHeld(Duration atLeast) {
         Duration left = remaining();
         if (!isHeld() || left.compareTo(atLeast) < 0) {
-            throw new NotHeldException("The key " + key()
+            throw notHeld.apply("The key " + key()
                     + (left.isZero()
                             ? " is no longer held under token " + token + ", so another node may run its child."
                             : " is certain for " + left.toMillis() + " ms more, not " + atLeast.toMillis()

@@ -124,7 +124,7 @@ public final class Highlander implements AutoCloseable {
         if (locks.guarantee().neverTwo() && locks.guarantee().lease().isPresent()) {
             settings.whenStuck = WhenStuck.HALT;
         }
-        return new Highlander(locks, settings, new Control(locks, LOG));
+        return new Highlander(locks, settings, new Control(locks, LOG, NotHeldException::new));
     }
 
     private Highlander with(Consumer<Settings> change) {
@@ -186,20 +186,11 @@ public final class Highlander implements AutoCloseable {
     @CheckReturnValue
     public Highlander standAside(Duration howLong) {
         Objects.requireNonNull(howLong, "howLong");
-        long nanos = nanosAside(howLong);
+        long nanos = Restarting.nanosAside(howLong);
         return with(changed -> {
             Intensity other = changed.intensity;
             changed.intensity = new Intensity(other.most(), other.windowNanos(), other.inPlace(), nanos);
         });
-    }
-
-    /** Refuses a time to stand aside that is out of range. */
-    static long nanosAside(Duration howLong) {
-        if (howLong.isNegative() || howLong.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(
-                    "A time of " + DurationText.of(howLong) + " to stand aside is out of range. Use zero to a day.");
-        }
-        return howLong.toNanos();
     }
 
     /** One more listener, which is told all transitions of all singletons from their first on, wrapped ones included. */
@@ -306,7 +297,7 @@ public final class Highlander implements AutoCloseable {
      */
     public Handover stepDown(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
-        return Handover.stepDown(messages(), key, asker(), PATIENCE);
+        return Requester.stepDown(messages(), key, asker(), PATIENCE);
     }
 
     /** {@link #stepDown(Key)} for the key of that text, which is the child's id unless one was given. */
@@ -324,7 +315,7 @@ public final class Highlander implements AutoCloseable {
     public Handover move(Key key, String node) throws InterruptedException {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(node, "node");
-        return Handover.move(messages(), key, node, asker(), PATIENCE);
+        return Requester.move(messages(), key, node, asker(), PATIENCE);
     }
 
     /** {@link #move(Key, String)} for the key of that text, which is the child's id unless one was given. */
@@ -345,13 +336,13 @@ public final class Highlander implements AutoCloseable {
      */
     public Compliance drain(String node) throws InterruptedException {
         Objects.requireNonNull(node, "node");
-        return Compliance.begin(messages(), locks.notes(), Standstill.Kind.NODE, node, asker(), ANSWER);
+        return Requester.begin(messages(), locks.notes(), Standstill.Kind.NODE, node, asker(), ANSWER);
     }
 
     /** Lets a node that was {@linkplain #drain drained} claim its keys again. */
     public Compliance undrain(String node) throws InterruptedException {
         Objects.requireNonNull(node, "node");
-        return Compliance.end(messages(), locks.notes(), Standstill.Kind.NODE, node, asker(), ANSWER);
+        return Requester.end(messages(), locks.notes(), Standstill.Kind.NODE, node, asker(), ANSWER);
     }
 
     /**
@@ -360,7 +351,7 @@ public final class Highlander implements AutoCloseable {
      */
     public Compliance pause(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
-        return Compliance.begin(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
+        return Requester.begin(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
     }
 
     /** {@link #pause(Key)} for the key of that text, which is the child's id unless one was given. */
@@ -371,7 +362,7 @@ public final class Highlander implements AutoCloseable {
     /** Lets nodes claim a key again that was {@linkplain #pause paused}. */
     public Compliance resume(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
-        return Compliance.end(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
+        return Requester.end(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
     }
 
     /** {@link #resume(Key)} for the key of that text, which is the child's id unless one was given. */
@@ -557,12 +548,14 @@ public final class Highlander implements AutoCloseable {
                     + SHORTEST_LEASE_TO_HALT.toSeconds()
                     + " s, or whenStuck(REPORT) if every child surely ends when it is interrupted.");
         }
+        Optional<Duration> progress = child.expectedProgress();
         return new Policy(
                 child.shutdown().nanos(),
                 lease.stopBudget(),
                 lease.margin(),
                 settings.whenStuck == WhenStuck.HALT,
                 restarts,
-                child.expectedProgress().map(Duration::toNanos).orElse(Long.MAX_VALUE));
+                progress.isPresent() ? progress.get().toNanos() : Long.MAX_VALUE,
+                progress.isPresent() ? NoProgressException::new : null);
     }
 }

@@ -2,18 +2,12 @@ package dev.highlander;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
-import dev.highlander.lock.Subscription;
-import dev.highlander.time.Time;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 
 /** The place where a key's child runs, as far as one node knows at one moment. A hint for callers, not a lock. */
 public interface Location {
@@ -23,23 +17,7 @@ public interface Location {
      * @return empty if nobody answers within {@code patience}: nobody has the key, or a node of an earlier version
      */
     static Optional<Location> ask(Messages nodes, Key key, Duration patience) throws InterruptedException {
-        Key wanted = key.normal();
-        BlockingQueue<LocationMessage> heard = new LinkedBlockingQueue<>();
-        Subscription subscription = nodes.listen(text -> heard.addAll(LocationMessage.parse(text)));
-        try {
-            LocationMessage.write(List.of(new LocationMessage.Who(wanted))).forEach(nodes::send);
-            long end = Time.plus(Time.system().nanos(), patience.toNanos());
-            LocationMessage next = null;
-            do {
-                if (next instanceof LocationMessage.At at && at.where().key().equals(wanted)) {
-                    return Optional.of(at.where());
-                }
-                next = heard.poll(end - Time.system().nanos(), TimeUnit.NANOSECONDS);
-            } while (next != null);
-            return Optional.empty();
-        } finally {
-            subscription.close();
-        }
+        return Requester.locate(nodes, key, patience);
     }
 
     /**

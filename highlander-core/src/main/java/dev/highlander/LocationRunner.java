@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocationRunner {
     private final Locks locks;
-    private final Supplier<List<SingletonRunner>> singletons;
+    private final Supplier<List<LocalSingleton>> singletons;
 
     // Guarded by this.
     private final Map<Key, List<OpenLocator>> locators = new HashMap<>();
@@ -30,7 +30,7 @@ final class LocationRunner {
     private volatile @Nullable Work work;
 
     /** {@code singletons} gives those that are open now. */
-    LocationRunner(Locks locks, Supplier<List<SingletonRunner>> singletons) {
+    LocationRunner(Locks locks, Supplier<List<LocalSingleton>> singletons) {
         this.locks = locks;
         this.singletons = singletons;
     }
@@ -42,7 +42,7 @@ final class LocationRunner {
     }
 
     /** The state of a singleton has changed, or its address. Returns at once. */
-    void changed(SingletonRunner singleton) {
+    void changed(LocalSingleton singleton) {
         Work present = work;
         if (present != null) {
             present.agenda.execute(() -> present.look(singleton));
@@ -138,7 +138,7 @@ final class LocationRunner {
                 locks.messages().isPresent(),
                 () -> ThreadLocalRandom.current().nextDouble());
         /** The singleton that has the key, of several here that want it. */
-        private final Map<Key, SingletonRunner> holders = new HashMap<>();
+        private final Map<Key, LocalSingleton> holders = new HashMap<>();
 
         private @Nullable Agenda telling; // made when somebody here looks for a key
         private Agenda.@Nullable Timer timer;
@@ -163,9 +163,9 @@ final class LocationRunner {
         }
 
         /** Reads the present state, so that the latest of several calls is right. */
-        void look(SingletonRunner singleton) {
+        void look(LocalSingleton singleton) {
             Key key = singleton.key().normal();
-            Sighting where = singleton.sighting();
+            Sighting where = singleton.location();
             if (where != null) {
                 holders.put(key, singleton);
                 on(new Event.Here(where));

@@ -2,9 +2,11 @@ package dev.highlander;
 
 import dev.highlander.Standstill.Kind;
 import dev.highlander.lock.Key;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +45,11 @@ sealed interface MoveMessage {
     record End(Kind kind, String name, Instant at, String asker) implements MoveMessage {
         public End {
             Words.check(asker);
-            String unused = Standstill.id(kind, name);
+            checkName(kind, name);
         }
 
         String id() {
-            return Standstill.id(kind, name);
+            return idOf(kind, name);
         }
     }
 
@@ -59,6 +61,24 @@ sealed interface MoveMessage {
 
     /** One of the answers. */
     record Present(Standstill what) implements MoveMessage {}
+
+    /** Returns the id of a standstill's note in the lock service. All nodes and versions compute the same id. */
+    static String idOf(Kind kind, String name) {
+        String unique =
+                kind == Kind.NODE ? "node " + name : "key " + Key.parse(name).normal();
+        return UUID.nameUUIDFromBytes(unique.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    static String idOf(Standstill standstill) {
+        return idOf(standstill.kind(), standstill.name());
+    }
+
+    /** Throws if {@code name} should be a key and is not a valid one. */
+    static void checkName(Kind kind, String name) {
+        if (kind != Kind.NODE) {
+            Key.parse(name).normal();
+        }
+    }
 
     /** As few texts as hold all these messages. */
     static List<String> write(List<MoveMessage> messages) {

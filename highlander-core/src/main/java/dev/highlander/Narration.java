@@ -121,15 +121,6 @@ final class Narration {
         return "starting in " + DurationText.of(left) + ", because an earlier copy might still be running until then";
     }
 
-    static String asked(String asker, Duration aside) {
-        return asker + " asked this node to leave the key to others for " + DurationText.of(aside);
-    }
-
-    static String standstill(Standstill what) {
-        return what + (what.kind() == Standstill.Kind.NODE ? "; nothing runs here" : "; no node runs it")
-                + " until somebody ends that";
-    }
-
     /** {@code node} is the name of the node that stands by. */
     static String standingBy(Holder holder, String node) {
         return "standing by: " + holder.node() + " holds the key"

@@ -89,7 +89,7 @@ record OpenSingleton(SingletonRunner runner) implements Singleton {
     @Override
     public void stepDown(Duration standAside) {
         Objects.requireNonNull(standAside, "standAside");
-        runner.stepDown(Highlander.nanosAside(standAside));
+        runner.stepDown(Restarting.nanosAside(standAside));
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link PlacementMachine} while there are singletons.
  *
- * <p>Everything runs on the decisions thread of {@link Control}, except the constructor and the listener for messages.
+ * <p>Everything runs on the decisions thread, except the constructor and the listener for messages.
  */
 final class PlacementRunner {
     /** How long to wait for more changes, which often come together. A handover does not wait for this. */
@@ -32,7 +32,7 @@ final class PlacementRunner {
     private static final long REST = 4;
 
     private final Locks locks;
-    private final Supplier<List<SingletonRunner>> singletons;
+    private final Supplier<List<LocalSingleton>> singletons;
     private final Agenda decisions;
     private final PlacementMachine machine;
     private final Subscription messages;
@@ -45,7 +45,7 @@ final class PlacementRunner {
     private long restsUntil;
 
     /** {@code singletons} returns the singletons that are open now. */
-    PlacementRunner(Locks locks, Supplier<List<SingletonRunner>> singletons, Agenda decisions) {
+    PlacementRunner(Locks locks, Supplier<List<LocalSingleton>> singletons, Agenda decisions) {
         this.locks = locks;
         this.singletons = singletons;
         this.decisions = decisions;
@@ -106,7 +106,7 @@ final class PlacementRunner {
         lookAt = Long.MAX_VALUE;
         long began = locks.time().nanos();
         long next = Time.plus(began, LOOK_AGAIN_NANOS);
-        List<SingletonRunner> open = singletons.get();
+        List<LocalSingleton> open = singletons.get();
         try {
             if (locks.condition().isReached()) {
                 decide(open);
@@ -121,7 +121,7 @@ final class PlacementRunner {
         }
     }
 
-    private void decide(List<SingletonRunner> open) {
+    private void decide(List<LocalSingleton> open) {
         List<PlacementMessage> news = new ArrayList<>();
         for (PlacementMessage each = heard.poll(); each != null; each = heard.poll()) {
             news.add(each);
@@ -132,7 +132,7 @@ final class PlacementRunner {
         carryOut(machine.on(news, parts, locks.time().nanos()), open);
     }
 
-    private void carryOut(List<Action> actions, List<SingletonRunner> open) {
+    private void carryOut(List<Action> actions, List<LocalSingleton> open) {
         List<PlacementMessage> said = new ArrayList<>();
         Map<Key, Boolean> deferred = new HashMap<>();
         for (Action action : actions) {

@@ -1,8 +1,5 @@
 package dev.highlander;
 
-import dev.highlander.lock.Loss;
-import dev.highlander.supervisor.Exit;
-
 /** Why a singleton went from one state to another. */
 public enum Reason {
     /** The key was granted. */
@@ -38,24 +35,5 @@ public enum Reason {
     /** This node was told to stand aside. */
     STEPPED_DOWN,
     /** The singleton was closed. */
-    CLOSED;
-
-    static Reason of(Loss loss) {
-        return switch (loss) {
-            case DISCONNECTED -> DISCONNECTED;
-            case EXPIRED -> EXPIRED;
-            case CONFLICT -> CONFLICT;
-            case QUORUM -> QUORUM;
-            case REVOKED -> REVOKED;
-        };
-    }
-
-    static Reason of(Exit exit) {
-        return switch (exit.kind()) {
-            case COMPLETED -> COMPLETED;
-            case FAILED -> FAILED;
-            case NOT_STARTED -> START_FAILED;
-            case STOPPED -> STOPPED;
-        };
-    }
+    CLOSED
 }

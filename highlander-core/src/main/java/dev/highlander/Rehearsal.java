@@ -53,7 +53,7 @@ final class Rehearsal implements Locks, SingletonListener {
 
     Rehearsal(Time time) {
         this.time = time;
-        this.control = new Control(this, new Silent());
+        this.control = new Control(this, new Silent(), IllegalStateException::new);
         Policy policy = new Policy(
                 LONG_NANOS,
                 1,

@@ -14,6 +14,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Subscription;
+import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class Requests {
     private final String id = UUID.randomUUID().toString();
 
     private final Locks locks;
-    private final Supplier<List<SingletonRunner>> singletons;
+    private final Supplier<List<LocalSingleton>> singletons;
     private final Standstills standstills;
     /** The latest requests about standstills, on the thread of the lock service. Their repetitions must not undo newer ones. */
     private final Set<MoveMessage> done = new LinkedHashSet<>();
@@ -50,7 +51,7 @@ final class Requests {
     private @Nullable Subscription subscription; // guarded by this
 
     /** {@code singletons} gives those that are open now. */
-    Requests(Locks locks, Supplier<List<SingletonRunner>> singletons) {
+    Requests(Locks locks, Supplier<List<LocalSingleton>> singletons) {
         this.locks = locks;
         this.singletons = singletons;
         this.standstills = new Standstills(locks.node());
@@ -81,8 +82,8 @@ final class Requests {
     }
 
     private void recall(Map<String, String> notes) {
-        standstills.recall(Standstill.ofNotes(notes)).forEach(each -> tell(Narration.standstill(each)));
-        singletons.get().forEach(SingletonRunner::lookAgain);
+        standstills.recall(Requester.standstillsIn(notes)).forEach(each -> tell(describe(each)));
+        singletons.get().forEach(LocalSingleton::standstillsChanged);
     }
 
     /** Nodes that have heard of an end that this one has missed repeat it when they hear what stands still here. */
@@ -123,11 +124,12 @@ final class Requests {
     }
 
     private void leave(Leave request) {
-        String line = Narration.asked(request.asker(), Duration.ofNanos(request.nanos()));
-        for (SingletonRunner singleton : of(request.key())) {
+        String line = request.asker() + " asked this node to leave the key to others for "
+                + DurationText.of(Duration.ofNanos(request.nanos()));
+        for (LocalSingleton singleton : of(request.key())) {
             if (singleton.share() != Share.LEAVES
                     && request.nanos() > 0) { // a move asks again and again, which is one request
-                singleton.journal().execute(() -> LOG.log(Level.INFO, singleton.key() + ": " + line));
+                singleton.report(() -> LOG.log(Level.INFO, singleton.key() + ": " + line));
             }
             if (request.nanos() > MoveMachine.MAKE_WAY_NANOS) {
                 singleton.stepDown(request.nanos());
@@ -148,8 +150,8 @@ final class Requests {
     private Optional<MoveMessage> begin(Begin request) {
         Standstill what = request.what();
         if (isFirst(request) && standstills.begin(what)) {
-            tell(Narration.standstill(what));
-            singletons.get().forEach(SingletonRunner::lookAgain);
+            tell(describe(what));
+            singletons.get().forEach(LocalSingleton::standstillsChanged);
         }
         return obeys(what.kind(), what.name());
     }
@@ -158,7 +160,7 @@ final class Requests {
         Standstill ended = isFirst(request) ? standstills.end(request.id()) : null;
         if (ended != null) {
             tell(request.asker() + " has ended this: " + ended);
-            singletons.get().forEach(SingletonRunner::lookAgain);
+            singletons.get().forEach(LocalSingleton::standstillsChanged);
         }
         return obeys(request.kind(), request.name());
     }
@@ -166,38 +168,44 @@ final class Requests {
     /** The latest request about {@code what}, if it has ended that. */
     private Optional<MoveMessage> missedEnd(Standstill what) {
         return done.stream()
-                .filter(each -> StandstillMachine.about(each).equals(what.id()))
+                .filter(each -> StandstillMachine.about(each).equals(MoveMessage.idOf(what)))
                 .reduce((earlier, later) -> later)
                 .filter(latest -> latest instanceof End end && end.at().isAfter(what.since()));
     }
 
     /** The answer of this node, if it is the one that was named or has to do with the key. */
     private Optional<MoveMessage> obeys(Kind kind, String name) {
-        List<SingletonRunner> concerned = kind == Kind.NODE ? singletons.get() : of(Key.parse(name));
+        List<LocalSingleton> concerned = kind == Kind.NODE ? singletons.get() : of(Key.parse(name));
         if (kind == Kind.NODE ? !standstills.isHere(name) : concerned.isEmpty()) {
             return Optional.empty();
         }
         boolean busy = concerned.stream()
-                .anyMatch(each ->
-                        each.standstill().isPresent() && each.state() != State.STANDBY && each.state() != State.CLOSED);
+                .anyMatch(each -> standstills.of(each.key()).isPresent()
+                        && each.state() != State.STANDBY
+                        && each.state() != State.CLOSED);
         return Optional.of(
-                new Obeys(id, Standstill.id(kind, name), busy, locks.node().name()));
+                new Obeys(id, MoveMessage.idOf(kind, name), busy, locks.node().name()));
+    }
+
+    private static String describe(Standstill what) {
+        return what + (what.kind() == Kind.NODE ? "; nothing runs here" : "; no node runs it")
+                + " until somebody ends that";
     }
 
     /** Logs {@code line} once, not for each singleton. */
     private void tell(String line) {
-        singletons.get().stream().findFirst().ifPresent(any -> any.journal().execute(() -> LOG.log(Level.INFO, line)));
+        singletons.get().stream().findFirst().ifPresent(any -> any.report(() -> LOG.log(Level.INFO, line)));
     }
 
     /** The share of this node. Of several singletons with one key, the one that has it counts. */
     private Optional<Share> share(Key key) {
         return of(key).stream()
-                .map(SingletonRunner::share)
+                .map(LocalSingleton::share)
                 .filter(Objects::nonNull)
                 .min(Comparator.naturalOrder());
     }
 
-    private List<SingletonRunner> of(Key key) {
+    private List<LocalSingleton> of(Key key) {
         return singletons.get().stream()
                 .filter(each -> each.key().normal().equals(key.normal()))
                 .toList();

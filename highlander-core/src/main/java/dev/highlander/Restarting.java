@@ -6,6 +6,8 @@ import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Restart;
 import dev.highlander.supervisor.RestartWindow;
+import dev.highlander.time.DurationText;
+import java.time.Duration;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,15 @@ final class Restarting implements Restarts {
         this.intensity = intensity;
         this.backoff = backoff;
         this.random = random;
+    }
+
+    /** Refuses a time to stand aside that is out of range. */
+    static long nanosAside(Duration howLong) {
+        if (howLong.isNegative() || howLong.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "A time of " + DurationText.of(howLong) + " to stand aside is out of range. Use zero to a day.");
+        }
+        return howLong.toNanos();
     }
 
     /** For a child that is restarted for ever, with backoff; {@code random} gives numbers in [0, 1). */

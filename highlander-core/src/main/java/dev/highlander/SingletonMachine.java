@@ -7,6 +7,8 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +120,7 @@ final class SingletonMachine {
      * @param halt whether a stuck child whose key is lost takes the JVM down
      * @param restarts decides what follows when the child has ended by itself
      * @param progressNanos how long a child may show no progress
+     * @param noProgress makes the failure of a child that was silent for that long; null if the child reports no progress
      */
     record Policy(
             long graceNanos,
@@ -125,10 +128,11 @@ final class SingletonMachine {
             long marginNanos,
             boolean halt,
             Restarts restarts,
-            long progressNanos) {
+            long progressNanos,
+            @Nullable LongFunction<Throwable> noProgress) {
         /** For a child that reports no progress. */
         Policy(long graceNanos, long stopBudgetNanos, long marginNanos, boolean halt, Restarts restarts) {
-            this(graceNanos, stopBudgetNanos, marginNanos, halt, restarts, NEVER);
+            this(graceNanos, stopBudgetNanos, marginNanos, halt, restarts, NEVER, null);
         }
     }
 
@@ -212,7 +216,7 @@ final class SingletonMachine {
         } else if (event instanceof Event.Startable) {
             startable(now, deadBy);
         } else if (event instanceof Event.Lost lostEvent) {
-            lose(now, endBy, Reason.of(lostEvent.why));
+            lose(now, endBy, reasonOf(lostEvent.why));
         } else if (event instanceof Event.Started) {
             started(now);
         } else if (event instanceof Event.Ended ended) {
@@ -355,7 +359,7 @@ final class SingletonMachine {
     }
 
     private void endedByItself(Exit exit, Next next, long now, long deadBy) {
-        Reason reason = Reason.of(exit);
+        Reason reason = reasonOf(exit);
         if (next instanceof Next.InPlace) {
             if (!start(reason, exit.cause().orElse(null), now, deadBy)) {
                 leave(false, now, Reason.EXPIRED, exit, now);
@@ -462,7 +466,7 @@ final class SingletonMachine {
             lose(now, endBy, Reason.EXPIRED);
         }
         if ((state == State.STARTING || state == State.RUNNING) && silence.isTooLong(now)) {
-            failure = new NoProgressException(policy.progressNanos);
+            failure = Objects.requireNonNull(policy.noProgress).apply(policy.progressNanos);
             stop(StopReason.NO_PROGRESS, plus(now, policy.graceNanos), Reason.NO_PROGRESS, failure);
         }
         if (state == State.STOPPING && !killed && (foundStuck || now >= killAt)) {
@@ -571,5 +575,24 @@ final class SingletonMachine {
         state = next;
         stoppedFor = next == State.STOPPING ? reason : next.hasChild() ? stoppedFor : Reason.STOPPED;
         out.add(new Action.Changed(from, next, reason, cause));
+    }
+
+    private static Reason reasonOf(Loss loss) {
+        return switch (loss) {
+            case DISCONNECTED -> Reason.DISCONNECTED;
+            case EXPIRED -> Reason.EXPIRED;
+            case CONFLICT -> Reason.CONFLICT;
+            case QUORUM -> Reason.QUORUM;
+            case REVOKED -> Reason.REVOKED;
+        };
+    }
+
+    private static Reason reasonOf(Exit exit) {
+        return switch (exit.kind()) {
+            case COMPLETED -> Reason.COMPLETED;
+            case FAILED -> Reason.FAILED;
+            case NOT_STARTED -> Reason.START_FAILED;
+            case STOPPED -> Reason.STOPPED;
+        };
     }
 }

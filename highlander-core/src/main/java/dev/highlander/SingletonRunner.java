@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The supervisor of a wrapped child sees this as a {@link Child}.
  */
-final class SingletonRunner implements Child {
+final class SingletonRunner implements Child, LocalSingleton {
     /** Those with a child here, unless a test turns their clock: it sees to their threads itself. */
     private static final Set<SingletonRunner> WITH_CHILD = ConcurrentHashMap.newKeySet();
 
@@ -105,12 +105,12 @@ final class SingletonRunner implements Child {
         if (betterRanks > 0) {
             decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS)); // they may be starting, too
         }
-        lookAgain();
+        standstillsChanged();
     }
 
-    /** A standstill has begun or ended. Before this is open, nothing has to know. */
-    void lookAgain() {
-        if (opened) {
+    @Override
+    public void standstillsChanged() {
+        if (opened) { // otherwise open() calls this later
             decisions.execute(() -> {
                 handle(new Event.Standstill(mayNotRun()));
                 placements.lookSoon(); // others must not name a node that may not have the key
@@ -122,8 +122,8 @@ final class SingletonRunner implements Child {
         return !placement.isCandidate() || standstill().isPresent();
     }
 
-    /** Leaves the key to another node for so long, unless a child is here. Call this on the decisions thread. */
-    void defer(long nanos) {
+    @Override
+    public void defer(long nanos) {
         handle(new Event.Deferral(Time.plus(locks.time().nanos(), nanos)));
     }
 
@@ -137,12 +137,13 @@ final class SingletonRunner implements Child {
         stop(why, 0);
     }
 
-    void stepDown(long standAside) {
-        decisions.execute(() -> handle(new Event.StepDown(Time.plus(locks.time().nanos(), standAside))));
+    @Override
+    public void stepDown(long nanos) {
+        decisions.execute(() -> handle(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
     }
 
-    /** Leaves the key to a node that is known already, for so long. Zero ends that. */
-    void makeWay(long nanos) {
+    @Override
+    public void makeWay(long nanos) {
         makesWayUntil = Time.plus(locks.time().nanos(), nanos);
         decisions.execute(() -> {
             defer(nanos);
@@ -160,7 +161,8 @@ final class SingletonRunner implements Child {
         tell(new Event.Tick());
     }
 
-    Key key() {
+    @Override
+    public Key key() {
         return key;
     }
 
@@ -168,7 +170,8 @@ final class SingletonRunner implements Child {
         return locks;
     }
 
-    Placement placement() {
+    @Override
+    public Placement placement() {
         return placement;
     }
 
@@ -176,7 +179,8 @@ final class SingletonRunner implements Child {
         return spec;
     }
 
-    State state() {
+    @Override
+    public State state() {
         return state;
     }
 
@@ -202,6 +206,11 @@ final class SingletonRunner implements Child {
 
     private Duration until(long end) {
         return Duration.ofNanos(Math.max(0, end - locks.time().nanos()));
+    }
+
+    @Override
+    public void report(Runnable logging) {
+        journal.execute(logging);
     }
 
     Journal journal() {
@@ -232,9 +241,8 @@ final class SingletonRunner implements Child {
                 : Optional.empty();
     }
 
-    /** The location that other nodes are told; null if this node does not have the key. */
-    @Nullable
-    Sighting sighting() {
+    @Override
+    public @Nullable Sighting location() {
         State present = state;
         if (present == State.STANDBY || present == State.CLOSED) {
             return null;
@@ -249,8 +257,8 @@ final class SingletonRunner implements Child {
                 term.map(HeldTerm::since));
     }
 
-    /** The relation of this node to the key; null once this is closed. */
-    MoveMessage.@Nullable Share share() {
+    @Override
+    public MoveMessage.@Nullable Share share() {
         return switch (state) {
             case SETTLING, STARTING, RUNNING, STUCK -> MoveMessage.Share.HAS;
             case STANDBY ->
@@ -262,8 +270,8 @@ final class SingletonRunner implements Child {
         };
     }
 
-    /** On the decisions thread. */
-    PlacementMachine.Stage stage() {
+    @Override
+    public PlacementMachine.Stage stage() {
         return switch (state) {
             case SETTLING -> PlacementMachine.Stage.SETTLES;
             case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
@@ -414,7 +422,7 @@ final class SingletonRunner implements Child {
             HeldTerm term = before != null
                     ? before.term().again()
                     : new HeldTerm(
-                            Objects.requireNonNull(tenure.hold), locks.node().name(), locks.time());
+                            Objects.requireNonNull(tenure.hold), locks.node().name(), locks.time(), control.notHeld());
             term.whenPublished(() -> control.locations().changed(this));
             next = new ChildUnderTerm(spec, term, locks.time(), decisions, errands, this::tell);
         } catch (Throwable t) {

@@ -44,7 +44,7 @@ final class StandstillMachine implements RequestMachine<Compliance> {
 
     /** The id of the standstill that a {@link Begin} or an {@link End} is about. */
     static String about(MoveMessage request) {
-        return request instanceof Begin begin ? begin.what().id() : ((End) request).id();
+        return request instanceof Begin begin ? MoveMessage.idOf(begin.what()) : ((End) request).id();
     }
 
     @Override

@@ -32,7 +32,7 @@ final class Standstills {
         return known.values().stream()
                 .filter(each -> each.kind() == Kind.NODE)
                 .findAny()
-                .or(() -> Optional.ofNullable(known.get(Standstill.id(Kind.KEY, key.toString()))));
+                .or(() -> Optional.ofNullable(known.get(MoveMessage.idOf(Kind.KEY, key.toString()))));
     }
 
     Collection<Standstill> all() {
@@ -41,7 +41,7 @@ final class Standstills {
 
     /** Returns whether it concerns this node and is new. */
     boolean begin(Standstill what) {
-        return (what.kind() == Kind.KEY || isHere(what.name())) && known.put(what.id(), what) == null;
+        return (what.kind() == Kind.KEY || isHere(what.name())) && known.put(MoveMessage.idOf(what), what) == null;
     }
 
     /** Returns what has ended, or null. */

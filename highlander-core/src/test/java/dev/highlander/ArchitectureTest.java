@@ -155,7 +155,6 @@ class ArchitectureTest {
         Set<String> others = Set.of(
                 TOP + ".State",
                 TOP + ".Reason",
-                TOP + ".NoProgressException",
                 TOP + ".Sighting",
                 TOP + ".Handover",
                 TOP + ".Handover$Outcome",

@@ -30,6 +30,7 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -867,10 +868,11 @@ class SingletonMachineTest {
                     MachineBench.MARGIN,
                     true,
                     (exit, ranFor, now) -> {
-                        assertThat(exit.cause()).get().isInstanceOf(NoProgressException.class);
+                        assertThat(exit.cause()).get().isInstanceOf(TimeoutException.class);
                         return next;
                     },
-                    seconds(seconds)));
+                    seconds(seconds),
+                    nanos -> new TimeoutException()));
         }
 
         /** Ticks when ticks are due, with the lease confirmed, until {@code seconds}; gives what was said. */

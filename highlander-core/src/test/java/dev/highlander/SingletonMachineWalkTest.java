@@ -20,6 +20,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -132,7 +133,8 @@ class SingletonMachineWalkTest {
                         case 2 -> new Next.Aside(random(10 * SECOND));
                         default -> new Next.InPlace();
                     },
-                    random.nextInt(3) > 0 ? NEVER : SECOND + random(8 * SECOND));
+                    random.nextInt(3) > 0 ? NEVER : SECOND + random(8 * SECOND),
+                    nanos -> new TimeoutException());
             machine = new SingletonMachine(policy);
             prompt = random.nextInt(4) > 0;
             undead = random.nextInt(4) == 0;

@@ -22,7 +22,7 @@ class StandstillMachineTest {
     }
 
     private static Obeys says(String id, boolean busy) {
-        return new Obeys(id, Standstill.id(Kind.NODE, "web-1"), busy, "node-" + id);
+        return new Obeys(id, MoveMessage.idOf(Kind.NODE, "web-1"), busy, "node-" + id);
     }
 
     @Test

@@ -151,7 +151,7 @@ public final class ChildRun {
      *
      * @param why is logged soon, because the end of the run may never come to tell it
      */
-    void watchEnd(Child ending, @Nullable Throwable why) {
+    private void watchEnd(Child ending, @Nullable Throwable why) {
         Runnable kill = () -> ask(ending, "-kill", present -> present.kill(StopReason.SHUTDOWN));
         try {
             Agenda timers = time.agenda(spec.id() + "-end");
@@ -206,12 +206,10 @@ public final class ChildRun {
             synchronized (run) {
                 run.announced.add(child);
             }
+            if (child instanceof ServiceChild<?> service) {
+                service.whenDying(why -> run.watchEnd(service, why));
+            }
         }
-    }
-
-    /** The run whose child the current thread is starting, if any. */
-    static @Nullable ChildRun current() {
-        return STARTS.get();
     }
 
     /** Listens to each stage by itself, since the child may run whatever its methods do. */

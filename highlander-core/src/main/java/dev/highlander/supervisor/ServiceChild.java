@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +21,8 @@ final class ServiceChild<S> implements Child {
     private final S started;
     private final ThreadFactory threads;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    private final @Nullable ChildRun run = ChildRun.current();
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
+    private volatile @Nullable Consumer<@Nullable Throwable> whenDying;
     private @Nullable Thread stopper;
     private volatile boolean killed;
 
@@ -53,9 +54,15 @@ final class ServiceChild<S> implements Child {
             asked = stopper != null;
             stop(StopReason.SHUTDOWN, cause == null ? Exit.completed() : Exit.failed(cause));
         }
-        if (!asked && run != null) {
-            run.watchEnd(this, cause);
+        Consumer<@Nullable Throwable> watch = whenDying;
+        if (!asked && watch != null) {
+            watch.accept(cause);
         }
+    }
+
+    /** Calls {@code watch} with the cause if the service dies by itself, because its stop then needs a deadline. */
+    void whenDying(Consumer<@Nullable Throwable> watch) {
+        whenDying = watch;
     }
 
     @Override

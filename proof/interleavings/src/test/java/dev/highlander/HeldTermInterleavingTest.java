@@ -43,7 +43,7 @@ public class HeldTermInterleavingTest {
     public void a_hook_that_is_given_while_the_stop_begins_runs_once() {
         Interleavings.of(() -> {
             AtomicInteger ran = new AtomicInteger();
-            HeldTerm term = new HeldTerm(new OneHold(), "node", new StandingTime());
+            HeldTerm term = new HeldTerm(new OneHold(), "node", new StandingTime(), IllegalStateException::new);
             Thread child = Interleavings.start(() -> term.onStop(why -> ran.incrementAndGet()));
             term.takeHooks(StopReason.LOST).forEach(hook -> hook.accept(StopReason.LOST));
             Interleavings.join(child);
@@ -54,7 +54,7 @@ public class HeldTermInterleavingTest {
     @Test
     public void no_step_is_allowed_once_the_term_has_ended() {
         Interleavings.of(() -> {
-            HeldTerm term = new HeldTerm(new OneHold(), "node", new StandingTime());
+            HeldTerm term = new HeldTerm(new OneHold(), "node", new StandingTime(), IllegalStateException::new);
             AtomicBoolean ended = new AtomicBoolean();
             AtomicBoolean allowed = new AtomicBoolean();
             Thread child = Interleavings.start(() -> {
@@ -62,7 +62,7 @@ public class HeldTermInterleavingTest {
                 try {
                     term.ensureHeld();
                     allowed.set(before);
-                } catch (NotHeldException e) {
+                } catch (IllegalStateException e) {
                     // as it should once it has ended
                 }
             });
