@@ -65,10 +65,10 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>dev.highlander.SingletonMachine*</param>
+                <param>dev.highlander.internal.singleton.SingletonMachine*</param>
                 <param>dev.highlander.Reason</param>
-                <param>dev.highlander.Restarting</param>
-                <param>dev.highlander.Silence</param>
+                <param>dev.highlander.internal.singleton.RestartPolicy</param>
+                <param>dev.highlander.internal.singleton.ProgressWatch</param>
                 <param>dev.highlander.supervisor.SupervisorMachine*</param>
                 <param>dev.highlander.supervisor.ChildState*</param>
                 <param>dev.highlander.supervisor.Refusals</param>
@@ -80,11 +80,11 @@
                 <param>dev.highlander.time.Time</param>
               </targetClasses>
               <targetTests>
-                <param>dev.highlander.SingletonMachineTest</param>
-                <param>dev.highlander.SingletonMachineCellsTest</param>
-                <param>dev.highlander.SingletonMachineWalkTest</param>
-                <param>dev.highlander.RestartingTest</param>
-                <param>dev.highlander.SilenceTest</param>
+                <param>dev.highlander.internal.singleton.SingletonMachineTest</param>
+                <param>dev.highlander.internal.singleton.SingletonMachineCellsTest</param>
+                <param>dev.highlander.internal.singleton.SingletonMachineWalkTest</param>
+                <param>dev.highlander.internal.singleton.RestartPolicyTest</param>
+                <param>dev.highlander.internal.singleton.ProgressWatchTest</param>
                 <param>dev.highlander.supervisor.SupervisorMachineTest</param>
                 <param>dev.highlander.supervisor.SupervisorMachineOddEndsTest</param>
                 <param>dev.highlander.supervisor.BackoffInATreeTest</param>

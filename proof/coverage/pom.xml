@@ -94,10 +94,10 @@
               <dataFile>${project.build.directory}/all.exec</dataFile>
               <includes>
                 <!-- Whether a child runs, is restarted or is stopped, and when: the pure machines and what they ask. -->
-                <include>dev/highlander/SingletonMachine*.class</include>
+                <include>dev/highlander/internal/singleton/SingletonMachine*.class</include>
                 <include>dev/highlander/Reason.class</include>
-                <include>dev/highlander/Restarting.class</include>
-                <include>dev/highlander/Silence.class</include>
+                <include>dev/highlander/internal/singleton/RestartPolicy.class</include>
+                <include>dev/highlander/internal/singleton/ProgressWatch.class</include>
                 <include>dev/highlander/supervisor/SupervisorMachine*.class</include>
                 <include>dev/highlander/supervisor/ChildState*.class</include>
                 <include>dev/highlander/supervisor/Refusals.class</include>
@@ -124,7 +124,7 @@
                 <include>dev/highlander/postgres/internal/certificate/Certificates*.class</include>
                 <include>dev/highlander/postgres/Announcement.class</include>
                 <!-- What a child may do, by its term. -->
-                <include>dev/highlander/HeldTerm.class</include>
+                <include>dev/highlander/internal/singleton/HeldTerm.class</include>
                 <!-- What time it is, what is due, and in which order. -->
                 <include>dev/highlander/time/Time.class</include>
                 <include>dev/highlander/time/LeapDetector.class</include>
@@ -132,10 +132,10 @@
                 <!-- What a key, a node, a lock's record or a URL means, and what is refused with which remedy. -->
                 <include>dev/highlander/lock/Key*.class</include>
                 <include>dev/highlander/lock/Namespace.class</include>
-                <include>dev/highlander/lock/Text.class</include>
-                <include>dev/highlander/lock/LockRecord.class</include>
                 <include>dev/highlander/postgres/internal/url/DatabaseUrlParser*.class</include>
                 <include>dev/highlander/postgres/internal/session/Problems.class</include>
+                <include>dev/highlander/lock/Names.class</include>
+                <include>dev/highlander/internal/files/LockRecord.class</include>
               </includes>
               <rules>
                 <rule>
@@ -165,19 +165,20 @@
               <dataFile>${project.build.directory}/all.exec</dataFile>
               <includes>
                 <!-- Give the machines threads and time. -->
-                <include>dev/highlander/Control.class</include>
-                <include>dev/highlander/ChildUnderTerm.class</include>
-                <include>dev/highlander/SingletonRunner*.class</include>
-                <include>dev/highlander/OpenSingleton.class</include>
+                <include>dev/highlander/internal/singleton/NodeRuntime.class</include>
+                <include>dev/highlander/internal/singleton/ChildUnderTerm.class</include>
+                <include>dev/highlander/internal/singleton/SingletonRunner*.class</include>
+                <include>dev/highlander/internal/singleton/OpenSingleton.class</include>
                 <include>dev/highlander/supervisor/SupervisorRunner*.class</include>
                 <include>dev/highlander/supervisor/ChildRun*.class</include>
-                <include>dev/highlander/supervisor/TaskChild.class</include>
-                <include>dev/highlander/supervisor/ServiceChild.class</include>
-                <include>dev/highlander/supervisor/CommandChild.class</include>
+                <include>dev/highlander/internal/supervisor/TaskChild.class</include>
+                <include>dev/highlander/internal/supervisor/ServiceChild.class</include>
+                <include>dev/highlander/internal/supervisor/CommandChild.class</include>
                 <!-- Lock files: many branches are for file systems that fail, or that are not POSIX. -->
                 <include>dev/highlander/lock/Local*.class</include>
-                <include>dev/highlander/lock/LockFile*.class</include>
-                <include>dev/highlander/lock/LockDirectory.class</include>
+                <include>dev/highlander/internal/files/LocalMessages.class</include>
+                <include>dev/highlander/internal/files/LockFile*.class</include>
+                <include>dev/highlander/internal/files/LockDirectory.class</include>
                 <include>dev/highlander/lock/Node.class</include>
                 <!-- Talk to a server: some branches are for servers and poolers that are not among those of the tests. -->
                 <include>dev/highlander/postgres/internal/session/Admission*.class</include>

@@ -1,10 +1,22 @@
 package dev.highlander;
 
-import dev.highlander.OpenSingletons.Closer;
-import dev.highlander.Restarting.Intensity;
-import dev.highlander.SingletonMachine.Policy;
-import dev.highlander.SingletonMachine.Restarts;
+import dev.highlander.internal.hint.LocationMessage;
+import dev.highlander.internal.hint.MoveMachine;
+import dev.highlander.internal.hint.Placement;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.internal.singleton.JvmHalt;
+import dev.highlander.internal.singleton.NodeRuntime;
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.singleton.OpenSingletons;
+import dev.highlander.internal.singleton.OpenSingletons.Closer;
+import dev.highlander.internal.singleton.RestartPolicy;
+import dev.highlander.internal.singleton.RestartPolicy.Intensity;
+import dev.highlander.internal.singleton.SingletonMachine.Policy;
+import dev.highlander.internal.singleton.SingletonMachine.Restarts;
+import dev.highlander.internal.singleton.SingletonRunner;
+import dev.highlander.internal.singleton.SpecFromTerm;
+import dev.highlander.internal.singleton.StartWithTerm;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -61,7 +73,7 @@ public final class Highlander implements AutoCloseable {
 
     private final Locks locks;
     private final Settings settings;
-    private final Control control;
+    private final NodeRuntime control;
 
     /** What there is to set; written to only by {@link #with(Consumer)}, before others see it. */
     private static final class Settings implements Cloneable {
@@ -89,7 +101,7 @@ public final class Highlander implements AutoCloseable {
         }
     }
 
-    private Highlander(Locks locks, Settings settings, Control control) {
+    private Highlander(Locks locks, Settings settings, NodeRuntime control) {
         this.locks = locks;
         this.settings = settings;
         this.control = control;
@@ -124,7 +136,7 @@ public final class Highlander implements AutoCloseable {
         if (locks.guarantee().neverTwo() && locks.guarantee().lease().isPresent()) {
             settings.whenStuck = WhenStuck.HALT;
         }
-        return new Highlander(locks, settings, new Control(locks, LOG, NotHeldException::new));
+        return new Highlander(locks, settings, new NodeRuntime(locks, LOG, NotHeldException::new));
     }
 
     private Highlander with(Consumer<Settings> change) {
@@ -186,7 +198,7 @@ public final class Highlander implements AutoCloseable {
     @CheckReturnValue
     public Highlander standAside(Duration howLong) {
         Objects.requireNonNull(howLong, "howLong");
-        long nanos = Restarting.nanosAside(howLong);
+        long nanos = RestartPolicy.nanosAside(howLong);
         return with(changed -> {
             Intensity other = changed.intensity;
             changed.intensity = new Intensity(other.most(), other.windowNanos(), other.inPlace(), nanos);
@@ -414,7 +426,8 @@ public final class Highlander implements AutoCloseable {
             throw new IllegalStateException(
                     "The lock service is closed, so " + key + " can't be claimed. Open a new one.");
         }
-        Restarts restarts = Restarting.started(child.restart(), settings.intensity, settings.backoff, settings.random);
+        Restarts restarts =
+                RestartPolicy.started(child.restart(), settings.intensity, settings.backoff, settings.random);
         return open(key, child, restarts, Closer.HOOK);
     }
 
@@ -435,7 +448,7 @@ public final class Highlander implements AutoCloseable {
     public ChildSpec wrap(Key key, ChildSpec child) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(child, "child");
-        Restarts restarts = Restarting.wrapped(child.restart(), settings.intensity);
+        Restarts restarts = RestartPolicy.wrapped(child.restart(), settings.intensity);
         policy(child, restarts);
         return child.type(ChildType.SUPERVISOR)
                 .start(() -> open(key, child, restarts, Closer.SUPERVISOR).runner());
@@ -507,21 +520,21 @@ public final class Highlander implements AutoCloseable {
     @CheckReturnValue
     public ChildSpec task(String id, TermTask body) {
         Objects.requireNonNull(body, "body");
-        return child(id, ChildOfTerm.task(id, body));
+        return child(id, SpecFromTerm.task(id, body));
     }
 
     /** A child made by a recipe of your own that is handed its term. */
     @CheckReturnValue
     public ChildSpec child(String id, TermStart recipe) {
         Objects.requireNonNull(recipe, "recipe");
-        return ChildSpec.of(id, new UnderTerm(id, recipe));
+        return ChildSpec.of(id, new StartWithTerm(id, recipe));
     }
 
     /** A supervision tree that is made from its term; it may take for ever to stop, unless the key is lost. */
     @CheckReturnValue
     public ChildSpec tree(String id, Function<? super Term, SupervisorSpec> tree) {
         Objects.requireNonNull(tree, "tree");
-        return child(id, new ChildOfTerm(term -> ChildSpec.tree(id, tree.apply(term)), false))
+        return child(id, new SpecFromTerm(term -> ChildSpec.tree(id, tree.apply(term)), false))
                 .type(ChildType.SUPERVISOR)
                 .shutdown(Shutdown.forEver());
     }

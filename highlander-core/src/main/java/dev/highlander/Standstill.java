@@ -1,5 +1,8 @@
 package dev.highlander;
 
+import dev.highlander.internal.hint.MessageCodec;
+import dev.highlander.internal.hint.MoveMessage;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.lock.Messages;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,8 +27,8 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
     }
 
     public Standstill {
-        Words.check(name);
-        Words.check(asker);
+        MessageCodec.check(name);
+        MessageCodec.check(asker);
         MoveMessage.checkName(kind, name);
     }
 

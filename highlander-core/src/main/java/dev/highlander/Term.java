@@ -1,5 +1,6 @@
 package dev.highlander;
 
+import dev.highlander.internal.singleton.SingletonRunner;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.StopReason;

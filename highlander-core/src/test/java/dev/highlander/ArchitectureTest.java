@@ -33,10 +33,17 @@ class ArchitectureTest {
     private static final String LOCK_KIT = "dev.highlander.spi";
     private static final String SUPERVISOR = "dev.highlander.supervisor";
     private static final String THREAD = "dev.highlander.internal.thread";
+    private static final String SINGLETON = "dev.highlander.internal.singleton";
+    private static final String HINT = "dev.highlander.internal.hint";
+    private static final String FILES = "dev.highlander.internal.files";
+    private static final String CHILDREN = "dev.highlander.internal.supervisor";
     private static final String TIME = "dev.highlander.time";
 
-    private static final String MACHINES =
-            "dev\\.highlander\\.(SingletonMachine|Silence|Reprieve|Disturbances|LocationMachine|MoveMachine|PlacementMachine|RequestMachine|StandstillMachine|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals))(\\$.*)?";
+    private static final String MACHINES = "dev\\.highlander\\.("
+            + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
+            + "|internal\\.hint\\.(Location|Move|Placement|Request|Standstill)Machine"
+            + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
+            + ")(\\$.*)?";
 
     private static final JavaClasses CORE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -46,9 +53,10 @@ class ArchitectureTest {
     void lock_knows_neither_the_supervisor_nor_the_top() {
         noClasses()
                 .that()
-                .resideInAnyPackage(LOCK, LOCK_KIT)
+                .resideInAnyPackage(LOCK, LOCK_KIT, FILES)
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(SUPERVISOR, TOP).and(not(equivalentTo(CheckReturnValue.class))))
+                .dependOnClassesThat(resideInAnyPackage(SUPERVISOR, CHILDREN, TOP, SINGLETON, HINT)
+                        .and(not(equivalentTo(CheckReturnValue.class))))
                 .check(CORE);
     }
 
@@ -56,10 +64,10 @@ class ArchitectureTest {
     void supervisor_knows_neither_the_locks_nor_the_top() {
         noClasses()
                 .that()
-                .resideInAPackage(SUPERVISOR)
+                .resideInAnyPackage(SUPERVISOR, CHILDREN)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(LOCK, LOCK_KIT, TOP)
+                .resideInAnyPackage(LOCK, LOCK_KIT, FILES, TOP, SINGLETON, HINT)
                 .check(CORE);
     }
 
@@ -70,7 +78,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(TIME, THREAD)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(TOP, LOCK, LOCK_KIT, SUPERVISOR)
+                .resideInAnyPackage(TOP, LOCK, LOCK_KIT, SUPERVISOR, SINGLETON, HINT, FILES, CHILDREN)
                 .check(CORE);
     }
 
@@ -78,7 +86,7 @@ class ArchitectureTest {
     void core_has_these_packages_and_no_other() {
         assertThat(CORE)
                 .extracting(JavaClass::getPackageName)
-                .containsOnly(TOP, LOCK, LOCK_KIT, SUPERVISOR, THREAD, TIME);
+                .containsOnly(TOP, LOCK, LOCK_KIT, SUPERVISOR, THREAD, TIME, SINGLETON, HINT, FILES, CHILDREN);
     }
 
     @Test
@@ -155,31 +163,31 @@ class ArchitectureTest {
         Set<String> others = Set.of(
                 TOP + ".State",
                 TOP + ".Reason",
-                TOP + ".Sighting",
+                HINT + ".ReportedLocation",
                 TOP + ".Handover",
                 TOP + ".Handover$Outcome",
                 TOP + ".Compliance",
                 TOP + ".Standstill",
-                TOP + ".MoveMessage",
-                TOP + ".MoveMessage$Begin",
-                TOP + ".MoveMessage$Contenders",
-                TOP + ".MoveMessage$Contends",
-                TOP + ".MoveMessage$End",
-                TOP + ".MoveMessage$Leave",
-                TOP + ".MoveMessage$Obeys",
-                TOP + ".MoveMessage$Present",
-                TOP + ".MoveMessage$Share",
-                TOP + ".MoveMessage$Standstills",
-                TOP + ".Placement",
-                TOP + ".PlacementMessage",
-                TOP + ".PlacementMessage$Gone",
-                TOP + ".PlacementMessage$Has",
-                TOP + ".PlacementMessage$Next",
-                TOP + ".PlacementMessage$Takes",
-                TOP + ".LocationMessage",
-                TOP + ".LocationMessage$Who",
-                TOP + ".LocationMessage$At",
-                TOP + ".LocationMessage$Gone",
+                HINT + ".MoveMessage",
+                HINT + ".MoveMessage$Begin",
+                HINT + ".MoveMessage$Contenders",
+                HINT + ".MoveMessage$Contends",
+                HINT + ".MoveMessage$End",
+                HINT + ".MoveMessage$Leave",
+                HINT + ".MoveMessage$Obeys",
+                HINT + ".MoveMessage$Present",
+                HINT + ".MoveMessage$Share",
+                HINT + ".MoveMessage$Standstills",
+                HINT + ".Placement",
+                HINT + ".PlacementMessage",
+                HINT + ".PlacementMessage$Gone",
+                HINT + ".PlacementMessage$Has",
+                HINT + ".PlacementMessage$Next",
+                HINT + ".PlacementMessage$Takes",
+                HINT + ".LocationMessage",
+                HINT + ".LocationMessage$Who",
+                HINT + ".LocationMessage$At",
+                HINT + ".LocationMessage$Gone",
                 LOCK + ".Key",
                 LOCK + ".Holder",
                 LOCK + ".Loss",

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.ScriptedLocks.ScriptedHold;
+import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.ChildSpec;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.ScriptedLocks.ScriptedHold;
+import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.StuckChildException;

@@ -2,10 +2,13 @@ package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.MoveMessage.Begin;
-import dev.highlander.MoveMessage.End;
-import dev.highlander.MoveMessage.Present;
 import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.hint.MessageCodec;
+import dev.highlander.internal.hint.MoveMessage;
+import dev.highlander.internal.hint.MoveMessage.Begin;
+import dev.highlander.internal.hint.MoveMessage.End;
+import dev.highlander.internal.hint.MoveMessage.Present;
+import dev.highlander.internal.hint.RequestHandler;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
 import java.time.Instant;
@@ -27,7 +30,7 @@ class MissedResumeTest {
 
     private final ManualTime time = ManualTime.create();
     private final FakeLocks locks = FakeLocks.withoutLease(time);
-    private final Requests requests = new Requests(locks, List::of);
+    private final RequestHandler requests = new RequestHandler(locks, List::of);
     private final List<MoveMessage> heard = new ArrayList<>();
 
     @BeforeEach
@@ -39,7 +42,7 @@ class MissedResumeTest {
     /** Returns what is said on that, too. */
     private List<MoveMessage> say(MoveMessage message) {
         heard.clear();
-        Words.send(locks.messages().orElseThrow(), MoveMessage.write(List.of(message)));
+        MessageCodec.send(locks.messages().orElseThrow(), MoveMessage.write(List.of(message)));
         time.runUntilIdle();
         return List.copyOf(heard);
     }

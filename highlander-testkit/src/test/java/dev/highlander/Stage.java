@@ -1,5 +1,6 @@
 package dev.highlander;
 
+import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.supervisor.Backoff;

@@ -75,7 +75,7 @@ public sealed interface Key {
      */
     record Named(String text) implements Key {
         public Named {
-            Text.check("key", text, MAX_BYTES);
+            Names.check("key", text, MAX_BYTES);
             if (text.startsWith("#")) {
                 throw new IllegalArgumentException("The key \"" + text + "\" begins with #, which stands for a number."
                         + " Use another first character, or Key.parse for a number.");
@@ -84,7 +84,7 @@ public sealed interface Key {
 
         @Override
         public Key normal() {
-            String seen = Text.normal(text);
+            String seen = Names.normal(text);
             if (seen.equals(text)) {
                 return this;
             }

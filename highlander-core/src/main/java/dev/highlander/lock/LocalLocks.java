@@ -1,5 +1,11 @@
 package dev.highlander.lock;
 
+import dev.highlander.internal.files.LocalMessages;
+import dev.highlander.internal.files.LockDirectory;
+import dev.highlander.internal.files.LockFile;
+import dev.highlander.internal.files.LockRecord;
+import dev.highlander.internal.files.MessageFolder;
+import dev.highlander.internal.files.TextFolder;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.spi.Closing;

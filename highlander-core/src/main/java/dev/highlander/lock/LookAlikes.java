@@ -61,7 +61,7 @@ public final class LookAlikes {
      * @param what what has the name, such as {@code namespace}
      */
     public static void refuse(String what, String name) {
-        String normal = Text.normal(name);
+        String normal = Names.normal(name);
         if (!normal.equals(name)) {
             throw new IllegalArgumentException("The " + what + " \"" + name + "\" looks like \"" + normal
                     + "\" but has other characters, so nodes that use different ones would not exclude each other. Stop all"

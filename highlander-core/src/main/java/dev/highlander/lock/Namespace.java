@@ -15,7 +15,7 @@ public record Namespace(String name) {
     public static final Namespace DEFAULT = new Namespace("default");
 
     public Namespace {
-        Text.check("namespace", name, MAX_BYTES);
+        Names.check("namespace", name, MAX_BYTES);
     }
 
     @Override

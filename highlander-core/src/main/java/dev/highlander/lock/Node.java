@@ -20,7 +20,7 @@ public record Node(String name, UUID run) {
     private static final Path HOST = Path.of("/proc/sys/kernel/hostname");
 
     public Node {
-        Text.check("node name", name, MAX_BYTES);
+        Names.check("node name", name, MAX_BYTES);
     }
 
     /** This process, under a name of its own. */
@@ -39,7 +39,7 @@ public record Node(String name, UUID run) {
     }
 
     private static String machine() {
-        return Text.cut(host(), MAX_BYTES - 12);
+        return Names.cut(host(), MAX_BYTES - 12);
     }
 
     private static String pid() {

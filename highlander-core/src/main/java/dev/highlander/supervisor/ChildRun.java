@@ -1,5 +1,9 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.ChildThreads;
+import dev.highlander.internal.supervisor.JvmExit;
+import dev.highlander.internal.supervisor.LeftByStart;
+import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;

@@ -1,5 +1,9 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.ChildThreads;
+import dev.highlander.internal.supervisor.CloseableService;
+import dev.highlander.internal.supervisor.ServiceStart;
+import dev.highlander.internal.supervisor.TaskStart;
 import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.ChildThreads;
+import dev.highlander.internal.supervisor.CommandChild;
+import dev.highlander.internal.supervisor.ProcessStart;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

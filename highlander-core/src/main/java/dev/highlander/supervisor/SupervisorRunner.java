@@ -29,7 +29,7 @@ final class SupervisorRunner implements Child {
     private final Time time;
     private final Agenda decisions;
     private final SupervisorMachine machine;
-    private final SupervisorJournal journal;
+    private final SupervisorLog journal;
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Integer, ChildSpec> specs = new ConcurrentHashMap<>();
     private final Map<Integer, ChildRun> runs = new ConcurrentHashMap<>();
@@ -49,7 +49,7 @@ final class SupervisorRunner implements Child {
         this.machine = spec.machine(spec.children().stream().map(this::enter).toList());
         this.children = machine.children();
         this.decisions = time.agenda("supervisor " + spec.name());
-        this.journal = new SupervisorJournal(spec.name(), time);
+        this.journal = new SupervisorLog(spec.name(), time);
         this.wake = () -> handle(new Event.Tick());
     }
 

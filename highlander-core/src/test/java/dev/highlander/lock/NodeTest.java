@@ -47,8 +47,8 @@ class NodeTest {
 
     @Test
     void a_host_name_is_cut_and_kept_printable() {
-        assertThat(Text.cut("höst\nname", 63)).isEqualTo("h_st_name");
-        assertThat(Text.cut("mail-relay-7d9f8b6c5d-x2k4q", 20)).isEqualTo("mail-rela..c5d-x2k4q");
-        assertThat(Text.cut("abc", 3)).isEqualTo("abc");
+        assertThat(Names.cut("höst\nname", 63)).isEqualTo("h_st_name");
+        assertThat(Names.cut("mail-relay-7d9f8b6c5d-x2k4q", 20)).isEqualTo("mail-rela..c5d-x2k4q");
+        assertThat(Names.cut("abc", 3)).isEqualTo("abc");
     }
 }

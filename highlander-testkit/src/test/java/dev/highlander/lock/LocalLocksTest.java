@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.internal.files.LockDirectory;
+import dev.highlander.internal.files.LockFile;
+import dev.highlander.internal.files.LockRecord;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;

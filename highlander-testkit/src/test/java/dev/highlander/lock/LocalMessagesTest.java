@@ -2,6 +2,7 @@ package dev.highlander.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.files.MessageFolder;
 import dev.highlander.testkit.ManualTime;
 import java.nio.file.Path;
 import java.time.Duration;

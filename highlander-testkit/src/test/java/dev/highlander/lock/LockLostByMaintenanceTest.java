@@ -2,6 +2,7 @@ package dev.highlander.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.files.LockFile;
 import dev.highlander.testkit.ManualTime;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;

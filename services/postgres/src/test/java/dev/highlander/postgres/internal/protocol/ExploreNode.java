@@ -1,8 +1,8 @@
 package dev.highlander.postgres.internal.protocol;
 
-import dev.highlander.ExploreSingleton;
 import dev.highlander.Reason;
 import dev.highlander.State;
+import dev.highlander.internal.singleton.ExploreSingleton;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Hold;

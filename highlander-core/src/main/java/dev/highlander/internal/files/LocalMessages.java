@@ -1,0 +1,126 @@
+package dev.highlander.internal.files;
+
+import dev.highlander.lock.LocalLocks;
+import dev.highlander.lock.Messages;
+import dev.highlander.spi.MessageBoard;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.io.IOException;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/** Carries the messages of one {@link LocalLocks} by a {@link MessageFolder}. Reads and writes files on the thread of the locks. */
+public final class LocalMessages {
+    /** The pause between looks for messages. It is the shorter one for a while after a message was sent or has come. */
+    private static final long QUIET_POLL_NANOS = 250_000_000L;
+
+    private static final long POLL_NANOS = 50_000_000L;
+    private static final long CHAT_NANOS = 30_000_000_000L;
+
+    private final MessageFolder folder;
+    private final Agenda agenda;
+    private final Time time;
+    private final Consumer<IOException> trouble;
+    private final Runnable whenMissed;
+    private final Queue<String> waiting = new ConcurrentLinkedQueue<>();
+    private final MessageBoard board = new MessageBoard(this::sendSoon, this::readSoon);
+
+    // Guarded by this.
+    private boolean reads;
+    private boolean closed;
+    private long chatUntil;
+    private long lookedAt;
+
+    /**
+     * {@code trouble} hears of messages that were lost. {@code whenMissed} is run when others may have deleted messages before this node
+     * saw them, since it was frozen.
+     */
+    public LocalMessages(
+            MessageFolder folder, Agenda agenda, Time time, Consumer<IOException> trouble, Runnable whenMissed) {
+        this.folder = folder;
+        this.agenda = agenda;
+        this.time = time;
+        this.trouble = trouble;
+        this.whenMissed = whenMissed;
+    }
+
+    public Messages board() {
+        return board;
+    }
+
+    private void sendSoon(String text) {
+        waiting.add(text);
+        agenda.execute(this::send);
+    }
+
+    private synchronized void send() {
+        for (String text = waiting.poll(); text != null && !closed; text = waiting.poll()) {
+            try {
+                folder.write(text, time.instant());
+                chatUntil = time.nanos() + CHAT_NANOS;
+            } catch (IOException e) {
+                trouble.accept(e);
+            }
+        }
+    }
+
+    /** Sends what is waiting. After that, nothing is written any more: the directory may be deleted next. */
+    public synchronized void close() {
+        send();
+        closed = true;
+    }
+
+    private void readSoon() {
+        agenda.execute(this::beginToRead);
+    }
+
+    private synchronized void beginToRead() {
+        if (reads || closed) {
+            return;
+        }
+        reads = true;
+        lookedAt = now();
+        try {
+            folder.skip();
+        } catch (IOException e) {
+            trouble.accept(e);
+        }
+        readLater();
+    }
+
+    private void readLater() {
+        long pause = time.nanos() < chatUntil ? POLL_NANOS : QUIET_POLL_NANOS;
+        agenda.at(time.nanos() + pause, () -> read().forEach(board::arrived));
+    }
+
+    private synchronized List<String> read() {
+        reads = board.isHeard() && !closed;
+        if (!reads) {
+            return List.of();
+        }
+        try {
+            long now = now();
+            List<String> texts = folder.read(time.instant());
+            if (now - lookedAt > MessageFolder.KEPT.toNanos()) {
+                whenMissed.run();
+            }
+            lookedAt = now;
+            if (!texts.isEmpty()) {
+                chatUntil = time.nanos() + CHAT_NANOS;
+            }
+            return texts;
+        } catch (IOException e) {
+            trouble.accept(e);
+            return List.of();
+        } finally {
+            readLater();
+        }
+    }
+
+    /** The time, including that in which the machine was suspended. */
+    private long now() {
+        return time.nanos() + time.leap();
+    }
+}

@@ -1,0 +1,156 @@
+package dev.highlander.internal.files;
+
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Namespace;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+
+/**
+ * Short texts that all nodes of a namespace see: a folder beside the lock files, with a file for each text. One thread at a time may
+ * write.
+ */
+public final class TextFolder {
+    private static final String SUFFIX = ".txt";
+    private static final Set<PosixFilePermission> EXECUTE = Set.of(
+            PosixFilePermission.OWNER_EXECUTE, PosixFilePermission.GROUP_EXECUTE, PosixFilePermission.OTHERS_EXECUTE);
+
+    private final Path directory;
+    private final Path folder;
+    private final Path unfinished;
+
+    private interface Change {
+        void make() throws IOException;
+    }
+
+    /** {@code kind} tells what the texts are, and {@code run} stands for this process. */
+    public TextFolder(Path directory, String kind, Namespace namespace, UUID run) {
+        this.directory = directory;
+        long hash = new Key.Named("highlander " + kind).hash(namespace);
+        this.folder = directory.resolve(String.format("%s-%016x", kind, hash));
+        this.unfinished = folder.resolve(run + ".part");
+    }
+
+    /** Others see the whole text or none. An empty text removes the earlier one. */
+    public void write(String name, String text) throws IOException {
+        Path file = folder.resolve(name + SUFFIX);
+        if (text.isEmpty()) {
+            Files.deleteIfExists(file);
+            return;
+        }
+        try {
+            Files.createDirectory(folder); // not its parent, which somebody may have moved away
+        } catch (FileAlreadyExistsException e) {
+            // Made at an earlier text.
+        }
+        share(folder);
+        Files.writeString(
+                unfinished,
+                text,
+                StandardCharsets.US_ASCII,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                LinkOption.NOFOLLOW_LINKS); // root may write in a folder of another user
+        share(unfinished);
+        try {
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (AtomicMoveNotSupportedException e) {
+            Files.move(unfinished, file, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /**
+     * Gives {@code path} the owner, the group and the permissions of the lock directory, as far as this user may. Else the nodes could not
+     * read what root writes with a strict umask.
+     */
+    private void share(Path path) throws IOException {
+        PosixFileAttributeView view =
+                Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (view == null) {
+            return; // Windows
+        }
+        PosixFileAttributes present = view.readAttributes();
+        PosixFileAttributes wanted = Files.readAttributes(directory, PosixFileAttributes.class);
+        Set<PosixFilePermission> permissions = new HashSet<>(wanted.permissions());
+        if (!present.isDirectory()) {
+            permissions.removeAll(EXECUTE);
+        }
+        permissions.addAll(present.permissions());
+        List<Change> changes = List.of(
+                () -> view.setOwner(wanted.owner()),
+                () -> view.setGroup(wanted.group()),
+                () -> view.setPermissions(permissions));
+        for (Change change : changes) {
+            try {
+                change.make();
+            } catch (IOException e) {
+                // Only root may make all of them.
+            }
+        }
+    }
+
+    /** Gives the texts a new time, because some systems delete old temporary files. Never use this for lock files. */
+    public void touch(Instant now) throws IOException {
+        for (String name : names()) {
+            try {
+                Files.setLastModifiedTime(folder.resolve(name + SUFFIX), FileTime.from(now));
+            } catch (IOException e) {
+                // Another node has deleted it, or it is another user's.
+            }
+        }
+    }
+
+    /** The names of the texts, in their order. */
+    public List<String> names() throws IOException {
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
+            for (Path file : files) {
+                String name = file.getFileName().toString();
+                names.add(name.substring(0, name.length() - SUFFIX.length()));
+            }
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            return names; // nobody has written anything yet
+        }
+        names.sort(null);
+        return names;
+    }
+
+    /** The texts by their names, in the order given. {@code unreadable} hears of files that can't be read. */
+    public Map<String, String> read(Collection<String> names, BiConsumer<Path, IOException> unreadable) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        for (String name : names) {
+            Path file = folder.resolve(name + SUFFIX);
+            try {
+                texts.put(name, Files.readString(file, StandardCharsets.US_ASCII));
+            } catch (NoSuchFileException e) {
+                // Another node has deleted it.
+            } catch (IOException e) {
+                unreadable.accept(file, e); // the other texts count all the same
+            }
+        }
+        return texts;
+    }
+}

@@ -1,0 +1,60 @@
+package dev.highlander.internal.hint;
+
+import dev.highlander.Standstill;
+import dev.highlander.Standstill.Kind;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Node;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The standstills that a node has to obey, as far as it has heard. May be read from any thread, and is changed by one. */
+public final class KnownStandstills {
+    private final Node node;
+    private final Map<String, Standstill> known = new ConcurrentHashMap<>(); // by id
+
+    KnownStandstills(Node node) {
+        this.node = node;
+    }
+
+    /** Whether this node is called {@code name}, or is on a machine of that name and has no name of its own. */
+    boolean isHere(String name) {
+        return name.equals(node.name()) || name.equals(node.lastingName());
+    }
+
+    /** Why this node may not have {@code key}, if something forbids it. */
+    public Optional<Standstill> of(Key key) {
+        if (known.isEmpty()) {
+            return Optional.empty(); // nearly always, and asked for each key
+        }
+        return known.values().stream()
+                .filter(each -> each.kind() == Kind.NODE)
+                .findAny()
+                .or(() -> Optional.ofNullable(known.get(MoveMessage.idOf(Kind.KEY, key.toString()))));
+    }
+
+    public Collection<Standstill> all() {
+        return known.values();
+    }
+
+    /** Returns whether it concerns this node and is new. */
+    boolean begin(Standstill what) {
+        return (what.kind() == Kind.KEY || isHere(what.name())) && known.put(MoveMessage.idOf(what), what) == null;
+    }
+
+    /** Returns what has ended, or null. */
+    @Nullable
+    Standstill end(String id) {
+        return known.remove(id);
+    }
+
+    /** Takes over what the lock service remembers. Returns those that are new. */
+    List<Standstill> recall(Collection<Standstill> remembered) {
+        List<Standstill> begun = remembered.stream().filter(this::begin).toList();
+        known.values().removeIf(each -> each.lasting() && !remembered.contains(each));
+        return begun;
+    }
+}

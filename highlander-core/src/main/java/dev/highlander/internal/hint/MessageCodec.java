@@ -1,0 +1,90 @@
+package dev.highlander.internal.hint;
+
+import dev.highlander.lock.Messages;
+import java.lang.System.Logger.Level;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of texts between nodes. A text has one or more messages, with a semicolon between; each consists of words with a blank
+ * between. Words are encoded as in a URL's query.
+ *
+ * <p>Nodes of all versions share this format. What a node does not know it ignores: a first word, or more words at the end.
+ */
+public final class MessageCodec {
+    private static final System.Logger LOG = System.getLogger("dev.highlander");
+    private static final int LONGEST_NAME = 1000;
+
+    private MessageCodec() {}
+
+    /** Refuses a name that would not fit in a message, or would disturb a log. */
+    public static void check(String name) {
+        if (name.length() > LONGEST_NAME || name.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(
+                    "A name of " + name.length() + " characters can't be told to other nodes." + " Use at most "
+                            + LONGEST_NAME + ", without control characters.");
+        }
+    }
+
+    static String message(String first, String... words) {
+        List<String> encoded = new ArrayList<>(List.of(first));
+        for (String word : words) {
+            encoded.add(URLEncoder.encode(word, StandardCharsets.UTF_8));
+        }
+        return String.join(" ", encoded);
+    }
+
+    /** As few texts as hold all these messages. */
+    static List<String> texts(List<String> messages) {
+        List<String> texts = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
+        for (String next : messages) {
+            if (!text.isEmpty() && text.length() + 1 + next.length() > Messages.MAX_LENGTH) {
+                texts.add(text.toString());
+                text.setLength(0);
+            }
+            text.append(text.isEmpty() ? "" : ";").append(next);
+        }
+        if (!text.isEmpty()) {
+            texts.add(text.toString());
+        }
+        return texts;
+    }
+
+    /** Sends texts. One that is lost is asked for again, or followed by others. */
+    public static void send(Messages nodes, List<String> texts) {
+        try {
+            texts.forEach(nodes::send);
+        } catch (RuntimeException e) {
+            LOG.log(Level.WARNING, "A message to other nodes was not sent.", e);
+        }
+    }
+
+    /**
+     * Reads the messages of a text. {@code reader} gets the words of one, and returns null if it does not know the first. A message
+     * for which it throws is left out, such as one with too few words.
+     */
+    static <M> List<M> read(String text, Function<String[], @Nullable M> reader) {
+        List<M> messages = new ArrayList<>();
+        for (String each : text.split(";", -1)) {
+            try {
+                String[] words = each.split(" ", -1);
+                for (int i = 0; i < words.length; i++) {
+                    words[i] = URLDecoder.decode(words[i], StandardCharsets.UTF_8);
+                }
+                M message = reader.apply(words);
+                if (message != null) {
+                    messages.add(message);
+                }
+            } catch (IllegalArgumentException | ArithmeticException | IndexOutOfBoundsException e) {
+                // Too few words, or not a key, a number, a time or an address.
+            }
+        }
+        return messages;
+    }
+}

@@ -1,0 +1,393 @@
+package dev.highlander.internal.hint;
+
+import static dev.highlander.time.Time.plus;
+
+import dev.highlander.internal.hint.PlacementMessage.Gone;
+import dev.highlander.internal.hint.PlacementMessage.Has;
+import dev.highlander.internal.hint.PlacementMessage.Next;
+import dev.highlander.internal.hint.PlacementMessage.Takes;
+import dev.highlander.lock.Key;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which node gets a key that this node gives up. Preferred nodes come first, and singletons spread over the nodes. Messages and
+ * the time go in, messages and deferrals come out. There are no threads, no I/O and no clock.
+ *
+ * <ul>
+ *   <li>Nodes tell each other how many singletons they have and which keys they want. They repeat that only when it changes or another
+ *       node asks.
+ *   <li>A node that stops a child to give up its key names the <em>next</em> node. It chooses the best rank, and within that rank a node
+ *       with the fewest singletons. All other nodes leave the key to the next one for {@link #TURN_NANOS}.
+ *   <li>When a node dies, one other node may get all its keys. If that node has to settle, it first asks who is there. Then it passes
+ *       keys on to nodes of a better rank, and to nodes with fewer singletons.
+ *   <li>A node that is asked or named has to answer. Otherwise the others forget it.
+ * </ul>
+ *
+ * <p>Apart from that, all nodes keep claiming all keys. So a wrong or lost message delays a claim by {@link #TURN_NANOS} at most. A node
+ * that settles also gives up the key when another one is named, and the next holder settles anew. A running child stays where it is.
+ */
+public final class PlacementMachine {
+    /** How long the others leave a key to the next node. A node that is asked or named has to answer within the same time. */
+    public static final long TURN_NANOS = 2_000_000_000L;
+
+    /** How long a node that got the keys of a dead one waits for answers before it passes keys on. */
+    static final long ANSWER_NANOS = 300_000_000L;
+
+    /**
+     * A node with more keys takes no part, because its lists would be too long. Like a node of an earlier version, it is never named and
+     * claims free keys at once.
+     */
+    static final int MOST_KEYS = 10_000;
+
+    /** How long this node waits after it has named others, before it describes itself. Otherwise releases could wait for long lists. */
+    private static final long PAUSE_NANOS = 100_000_000L;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** The relation of this node to a key. */
+    public enum Stage {
+        /** A child is here, and {@link #GIVES} does not apply. */
+        RUNS,
+        /** It has the key, and waits before it starts the child. */
+        SETTLES,
+        /** It stops the child, so that any other node can get the key. */
+        GIVES,
+        /** It wants the key. It may be leaving the key to the next node for a moment. */
+        WAITS,
+        /** It does not want the key at present, for example because it is drained. */
+        LEAVES
+    }
+
+    /** A singleton that is open here. */
+    record Part(Key key, Placement where, Stage stage) {}
+
+    /**
+     * An order to the runner. The runner sends all messages before it defers any key. Otherwise a key could come free before the other
+     * nodes hear who is next.
+     */
+    sealed interface Action {
+        record Say(PlacementMessage what) implements Action {}
+
+        /** Leaves the key to others for {@link #TURN_NANOS}. If not {@code begins}, it ends that time instead. */
+        record Defer(Key key, boolean begins) implements Action {}
+    }
+
+    /** Another node, as it has described itself. */
+    private static final class Peer {
+        private final String id;
+        private final String name;
+        private int singletons;
+        private int[] keys = {};
+        private boolean isDescribed;
+        private long heardAt;
+        /** When this node forgets the peer, unless the peer speaks before. */
+        private long silentAt = NEVER;
+
+        Peer(String id, String name) {
+            this.id = id;
+            this.name = name;
+        }
+
+        void take(Takes message) {
+            IntStream before = message.first() ? IntStream.empty() : IntStream.of(keys);
+            IntStream more = message.keys().stream().mapToInt(Integer::intValue);
+            keys = IntStream.concat(before, more).sorted().toArray();
+            isDescribed = true;
+        }
+
+        void mustSpeak(long now) {
+            silentAt = Math.min(silentAt, plus(now, TURN_NANOS));
+        }
+
+        boolean wants(int key) {
+            return Arrays.binarySearch(keys, key) >= 0;
+        }
+    }
+
+    /** A key for which this node chooses the next one. It is giving the key up, or has just got it and settles. */
+    private static final class Offer {
+        private final Stage stage;
+        private final long madeAt;
+        private @Nullable Peer next;
+        private long dueAt = Long.MIN_VALUE;
+
+        Offer(Stage stage, long madeAt) {
+            this.stage = stage;
+            this.madeAt = madeAt;
+        }
+    }
+
+    private final String id;
+    private final String name;
+    private final Map<String, Peer> peers = new LinkedHashMap<>();
+    private final Map<Key, Offer> offers = new HashMap<>();
+    /** The hashes of the keys for which this node was named, and when each of these promises expires. */
+    private final Map<Integer, Long> promised = new HashMap<>();
+
+    private List<Action> actions = new ArrayList<>();
+    private List<Part> open = List.of();
+    private int singletons;
+    private int saidSingletons;
+    private List<Integer> saidKeys = List.of();
+    private boolean hasSpoken;
+    private long describeAt = Long.MIN_VALUE;
+    private boolean asks = true;
+    private boolean wasAsked;
+    private boolean isAsked;
+    private boolean isNamed;
+    private long wakeAt = NEVER;
+
+    /** {@code id} must be unique among all nodes. */
+    PlacementMachine(String id, String node) {
+        this.id = id;
+        this.name = node;
+    }
+
+    /** Takes the messages since the last call, and all singletons that are open here. Returns what to do. */
+    List<Action> on(List<PlacementMessage> heard, List<Part> present, long now) {
+        actions = new ArrayList<>();
+        wakeAt = NEVER;
+        open = present;
+        if (open.size() > MOST_KEYS) {
+            leave();
+            return actions;
+        }
+        heard.forEach(each -> hear(each, now));
+        asks |= !heard.isEmpty() && peers.values().stream().anyMatch(peer -> !peer.isDescribed);
+        peers.values().removeIf(peer -> now >= peer.silentAt);
+        promised.values().removeIf(until -> now >= until);
+        if (isNeeded()) {
+            singletons = count();
+            makeOffers(now);
+            speak(now);
+            peers.values().forEach(peer -> wakeBy(peer.silentAt));
+            promised.values().forEach(this::wakeBy);
+        }
+        return actions;
+    }
+
+    /** Takes leave of the other nodes. Call this when all singletons here have closed. */
+    List<Action> end() {
+        actions = new ArrayList<>();
+        leave();
+        return actions;
+    }
+
+    /** Makes this node ask the others when it speaks next, because it may have missed messages. */
+    void askAgain() {
+        asks = true;
+    }
+
+    /** When to call {@link #on} again if nothing happens before. */
+    long wakeAt() {
+        return wakeAt;
+    }
+
+    private void wakeBy(long at) {
+        wakeAt = Math.min(wakeAt, at);
+    }
+
+    /** A node with one key and no preferences has nothing to spread. It sends nothing until another node asks. */
+    private boolean isNeeded() {
+        return wasAsked || open.size() > 1 || open.stream().anyMatch(part -> !part.where.isAnywhere());
+    }
+
+    // Messages of other nodes.
+
+    private void hear(PlacementMessage message, long now) {
+        if (message instanceof Has has && !has.id().equals(id)) {
+            if (has.asks()) {
+                isAsked = true;
+                wasAsked = true;
+                expectAnswers(now);
+            }
+            Peer peer = peers.computeIfAbsent(has.id(), each -> new Peer(each, has.node()));
+            peer.singletons = has.singletons();
+            peer.heardAt = now;
+            peer.silentAt = NEVER;
+        } else if (message instanceof Takes takes) {
+            Optional.ofNullable(peers.get(takes.id())).ifPresent(peer -> peer.take(takes));
+        } else if (message instanceof Next next) {
+            hearNext(next, now);
+        } else if (message instanceof Gone gone) {
+            peers.remove(gone.id());
+        }
+    }
+
+    private void expectAnswers(long now) {
+        peers.values().forEach(peer -> peer.mustSpeak(now));
+    }
+
+    private void hearNext(Next next, long now) {
+        boolean isHere = next.id().equals(id);
+        Set<Integer> keys = new HashSet<>(next.keys());
+        if (isHere) {
+            isNamed = true;
+            keys.forEach(key -> promised.put(key, plus(now, 2 * TURN_NANOS)));
+        } else {
+            Optional.ofNullable(peers.get(next.id())).ifPresent(peer -> peer.mustSpeak(now));
+        }
+        open.stream()
+                .filter(part -> part.stage == Stage.WAITS || part.stage == Stage.SETTLES)
+                .filter(part -> keys.contains(hash(part)))
+                .forEach(part -> actions.add(new Action.Defer(part.key, !isHere)));
+    }
+
+    // The next node for each key.
+
+    private void makeOffers(long now) {
+        Map<Peer, List<Integer>> chosen = new LinkedHashMap<>();
+        Set<Key> offered = new HashSet<>();
+        for (Part part : open) {
+            if (part.stage != Stage.GIVES && part.stage != Stage.SETTLES) {
+                continue;
+            }
+            offered.add(part.key);
+            Offer offer = offers.get(part.key);
+            if (offer == null || offer.stage != part.stage) {
+                offer = new Offer(part.stage, now);
+                offers.put(part.key, offer);
+            }
+            Peer next = part.stage == Stage.GIVES ? give(part, offer, now) : passOn(part, offer, now);
+            if (next != null) {
+                chosen.computeIfAbsent(next, peer -> new ArrayList<>()).add(hash(part));
+            }
+            wakeBy(offer.dueAt);
+        }
+        offers.keySet().retainAll(offered);
+        describeAt = chosen.isEmpty() ? describeAt : plus(now, PAUSE_NANOS);
+        chosen.forEach((next, keys) -> inParts(keys).forEach(some -> say(new Next(next.id, some))));
+    }
+
+    /** Names the next node. While the child stops, it repeats that, because the others leave the key alone only for a limited time. */
+    private @Nullable Peer give(Part part, Offer offer, long now) {
+        if (now < offer.dueAt) {
+            return null;
+        }
+        offer.dueAt = plus(now, TURN_NANOS / 2);
+        boolean isReady = offer.next != null && peers.get(offer.next.id) == offer.next && offer.next.wants(hash(part));
+        if (!isReady) {
+            offer.next = peers.size() < 2 ? null : best(part, Long.MIN_VALUE); // a single peer gets it anyway
+            if (offer.next != null) {
+                offer.next.singletons++;
+            }
+        }
+        return offer.next;
+    }
+
+    /**
+     * Passes on a key that this node has found and that still settles. It tries that once. The next node must have spoken since then, so
+     * it is probably alive.
+     */
+    private @Nullable Peer passOn(Part part, Offer offer, long now) {
+        if (offer.dueAt == Long.MIN_VALUE) {
+            boolean stays = promised.containsKey(hash(part)); // or nodes could pass it to and fro
+            asks |= !stays && !peers.isEmpty();
+            offer.dueAt = stays ? NEVER : plus(now, ANSWER_NANOS);
+        }
+        if (now < offer.dueAt) {
+            return null;
+        }
+        offer.dueAt = NEVER;
+        Peer next = best(part, offer.madeAt);
+        if (next == null || !isBetter(next, part)) {
+            return null;
+        }
+        next.singletons++;
+        singletons--;
+        actions.add(new Action.Defer(part.key, true));
+        return next;
+    }
+
+    private @Nullable Peer best(Part part, long heardSince) {
+        int key = hash(part);
+        return peers.values().stream()
+                .filter(peer -> peer.heardAt >= heardSince && peer.wants(key))
+                .min(Comparator.<Peer>comparingInt(peer -> part.where.rank(peer.name))
+                        .thenComparingInt(peer -> peer.singletons))
+                .orElse(null);
+    }
+
+    private boolean isBetter(Peer peer, Part part) {
+        int better = part.where.rank(name) - part.where.rank(peer.name);
+        return better > 0 || (better == 0 && peer.singletons + 1 < singletons);
+    }
+
+    private static int hash(Part part) {
+        return PlacementMessage.hash(part.key.toString());
+    }
+
+    private static List<List<Integer>> inParts(List<Integer> keys) {
+        List<List<Integer>> parts = new ArrayList<>();
+        for (int from = 0; from < keys.size(); from += PlacementMessage.MOST_KEYS) {
+            parts.add(keys.subList(from, Math.min(keys.size(), from + PlacementMessage.MOST_KEYS)));
+        }
+        return parts;
+    }
+
+    // Messages of this node about itself.
+
+    /** Counts the keys that this node has or is about to get. Without the latter, others would name it for too many keys. */
+    private int count() {
+        Set<Integer> keys = new HashSet<>(promised.keySet());
+        open.stream()
+                .filter(part -> part.stage == Stage.RUNS || part.stage == Stage.SETTLES)
+                .forEach(part -> keys.add(hash(part)));
+        return keys.size();
+    }
+
+    private void speak(long now) {
+        if (isNamed) {
+            say(new Has(id, name, singletons, false));
+            isNamed = false;
+            saidSingletons = singletons;
+        }
+        if (now < describeAt) {
+            wakeBy(describeAt);
+            return;
+        }
+        List<Integer> keys = open.stream()
+                .filter(part -> part.stage != Stage.LEAVES && part.stage != Stage.GIVES)
+                .map(PlacementMachine::hash)
+                .sorted()
+                .toList();
+        boolean isNew = asks || isAsked || !keys.equals(saidKeys);
+        if (isNew || singletons != saidSingletons) {
+            say(new Has(id, name, singletons, asks));
+        }
+        if (isNew) {
+            say(new Takes(id, true, keys.subList(0, Math.min(keys.size(), PlacementMessage.MOST_KEYS))));
+            inParts(keys).stream().skip(1).forEach(more -> say(new Takes(id, false, more)));
+        }
+        if (asks) {
+            expectAnswers(now);
+        }
+        saidKeys = keys;
+        saidSingletons = singletons;
+        hasSpoken = true;
+        asks = false;
+        isAsked = false;
+    }
+
+    private void leave() {
+        if (hasSpoken) {
+            hasSpoken = false;
+            say(new Gone(id));
+        }
+    }
+
+    private void say(PlacementMessage message) {
+        actions.add(new Action.Say(message));
+    }
+}

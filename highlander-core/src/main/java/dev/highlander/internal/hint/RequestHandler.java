@@ -1,0 +1,215 @@
+package dev.highlander.internal.hint;
+
+import dev.highlander.Standstill;
+import dev.highlander.Standstill.Kind;
+import dev.highlander.State;
+import dev.highlander.internal.hint.MoveMessage.Begin;
+import dev.highlander.internal.hint.MoveMessage.Contenders;
+import dev.highlander.internal.hint.MoveMessage.Contends;
+import dev.highlander.internal.hint.MoveMessage.End;
+import dev.highlander.internal.hint.MoveMessage.Leave;
+import dev.highlander.internal.hint.MoveMessage.Obeys;
+import dev.highlander.internal.hint.MoveMessage.Present;
+import dev.highlander.internal.hint.MoveMessage.Share;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Subscription;
+import dev.highlander.time.DurationText;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells other nodes what this one has to do with a key, and does what they ask: it leaves a key to others, or runs nothing until it may.
+ * Nobody can make it start or keep anything.
+ */
+public final class RequestHandler {
+    /** A logger of its own, so that the command line can tell people who has asked. */
+    private static final System.Logger LOG = System.getLogger("dev.highlander.requests");
+
+    private static final int MOST_REMEMBERED = 100;
+
+    /** There may be several of these in a process. */
+    private final String id = UUID.randomUUID().toString();
+
+    private final Locks locks;
+    private final Supplier<List<LocalSingleton>> singletons;
+    private final KnownStandstills standstills;
+    /** The latest requests about standstills, on the thread of the lock service. Their repetitions must not undo newer ones. */
+    private final Set<MoveMessage> done = new LinkedHashSet<>();
+
+    private @Nullable Subscription subscription; // guarded by this
+
+    /** {@code singletons} gives those that are open now. */
+    public RequestHandler(Locks locks, Supplier<List<LocalSingleton>> singletons) {
+        this.locks = locks;
+        this.singletons = singletons;
+        this.standstills = new KnownStandstills(locks.node());
+    }
+
+    public KnownStandstills standstills() {
+        return standstills;
+    }
+
+    /** Called when the first singleton opens, and when the last one has closed. */
+    public synchronized void haveSingletons(boolean some) {
+        if (some && subscription == null) {
+            Subscription heard = locks.messages()
+                    .map(nodes -> nodes.listen(text -> hear(nodes, text)))
+                    .orElse(() -> {});
+            Subscription told =
+                    locks.notes().map(notes -> notes.listen(this::recall)).orElse(() -> {});
+            Subscription reached = locks.listen(this::reached);
+            subscription = () -> {
+                heard.close();
+                told.close();
+                reached.close();
+            };
+        } else if (!some && subscription != null && standstills.all().isEmpty()) { // or its end would not be heard
+            subscription.close();
+            subscription = null;
+        }
+    }
+
+    private void recall(Map<String, String> notes) {
+        standstills.recall(Requester.standstillsIn(notes)).forEach(each -> tell(describe(each)));
+        singletons.get().forEach(LocalSingleton::standstillsChanged);
+    }
+
+    /** Nodes that have heard of an end that this one has missed repeat it when they hear what stands still here. */
+    private void reached(Condition condition) {
+        if (condition.isReached()) {
+            locks.messages().ifPresent(nodes -> MessageCodec.send(nodes, MoveMessage.write(present())));
+        }
+    }
+
+    private List<MoveMessage> present() {
+        return standstills.all().stream().<MoveMessage>map(Present::new).toList();
+    }
+
+    /** On the thread of the lock service. */
+    private void hear(Messages nodes, String text) {
+        List<MoveMessage> answers = new ArrayList<>();
+        for (MoveMessage message : MoveMessage.parse(text)) {
+            if (message instanceof Contenders question) {
+                share(question.key()).ifPresent(share -> answers.add(answer(question.key(), share)));
+            } else if (message instanceof Leave request && request.id().equals(id)) {
+                leave(request);
+                answers.add(answer(request.key(), Share.LEAVES));
+            } else if (message instanceof Begin begin) {
+                begin(begin).ifPresent(answers::add);
+            } else if (message instanceof End end) {
+                end(end).ifPresent(answers::add);
+            } else if (message instanceof MoveMessage.Standstills) {
+                answers.addAll(present());
+            } else if (message instanceof Present present) {
+                missedEnd(present.what()).ifPresent(answers::add);
+            }
+        }
+        MessageCodec.send(nodes, MoveMessage.write(answers));
+    }
+
+    private Contends answer(Key key, Share share) {
+        return new Contends(id, key, share, locks.node().name());
+    }
+
+    private void leave(Leave request) {
+        String line = request.asker() + " asked this node to leave the key to others for "
+                + DurationText.of(Duration.ofNanos(request.nanos()));
+        for (LocalSingleton singleton : of(request.key())) {
+            if (singleton.share() != Share.LEAVES
+                    && request.nanos() > 0) { // a move asks again and again, which is one request
+                singleton.report(() -> LOG.log(Level.INFO, singleton.key() + ": " + line));
+            }
+            if (request.nanos() > MoveMachine.MAKE_WAY_NANOS) {
+                singleton.stepDown(request.nanos());
+            } else {
+                singleton.makeWay(request.nanos()); // this is part of a move
+            }
+        }
+    }
+
+    private boolean isFirst(MoveMessage request) {
+        boolean first = done.add(request);
+        if (done.size() > MOST_REMEMBERED) {
+            done.remove(done.iterator().next());
+        }
+        return first;
+    }
+
+    private Optional<MoveMessage> begin(Begin request) {
+        Standstill what = request.what();
+        if (isFirst(request) && standstills.begin(what)) {
+            tell(describe(what));
+            singletons.get().forEach(LocalSingleton::standstillsChanged);
+        }
+        return obeys(what.kind(), what.name());
+    }
+
+    private Optional<MoveMessage> end(End request) {
+        Standstill ended = isFirst(request) ? standstills.end(request.id()) : null;
+        if (ended != null) {
+            tell(request.asker() + " has ended this: " + ended);
+            singletons.get().forEach(LocalSingleton::standstillsChanged);
+        }
+        return obeys(request.kind(), request.name());
+    }
+
+    /** The latest request about {@code what}, if it has ended that. */
+    private Optional<MoveMessage> missedEnd(Standstill what) {
+        return done.stream()
+                .filter(each -> StandstillMachine.about(each).equals(MoveMessage.idOf(what)))
+                .reduce((earlier, later) -> later)
+                .filter(latest -> latest instanceof End end && end.at().isAfter(what.since()));
+    }
+
+    /** The answer of this node, if it is the one that was named or has to do with the key. */
+    private Optional<MoveMessage> obeys(Kind kind, String name) {
+        List<LocalSingleton> concerned = kind == Kind.NODE ? singletons.get() : of(Key.parse(name));
+        if (kind == Kind.NODE ? !standstills.isHere(name) : concerned.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean busy = concerned.stream()
+                .anyMatch(each -> standstills.of(each.key()).isPresent()
+                        && each.state() != State.STANDBY
+                        && each.state() != State.CLOSED);
+        return Optional.of(
+                new Obeys(id, MoveMessage.idOf(kind, name), busy, locks.node().name()));
+    }
+
+    private static String describe(Standstill what) {
+        return what + (what.kind() == Kind.NODE ? "; nothing runs here" : "; no node runs it")
+                + " until somebody ends that";
+    }
+
+    /** Logs {@code line} once, not for each singleton. */
+    private void tell(String line) {
+        singletons.get().stream().findFirst().ifPresent(any -> any.report(() -> LOG.log(Level.INFO, line)));
+    }
+
+    /** The share of this node. Of several singletons with one key, the one that has it counts. */
+    private Optional<Share> share(Key key) {
+        return of(key).stream()
+                .map(LocalSingleton::share)
+                .filter(Objects::nonNull)
+                .min(Comparator.naturalOrder());
+    }
+
+    private List<LocalSingleton> of(Key key) {
+        return singletons.get().stream()
+                .filter(each -> each.key().normal().equals(key.normal()))
+                .toList();
+    }
+}

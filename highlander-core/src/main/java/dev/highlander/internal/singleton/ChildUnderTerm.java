@@ -1,0 +1,166 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.ChildRun;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Command;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Start;
+import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** A run of a singleton's child: its start is handed the term, and its stop begins with the hooks of the term. */
+final class ChildUnderTerm implements Start, ChildRun.Listener {
+    private static final System.Logger LOG = System.getLogger("dev.highlander");
+    private static final long LONGEST_HOOK_NANOS = 5_000_000_000L;
+
+    private final ChildSpec spec;
+    private final HeldTerm term;
+    private final Time time;
+    private final Agenda decisions;
+    private final Executor errands;
+    private final BiConsumer<ChildUnderTerm, Event> events;
+    private final ChildRun run;
+    private volatile long killedAt = Long.MAX_VALUE;
+    private volatile boolean ended;
+
+    /** {@code errands} is where {@link #begin}, {@link #stop} and {@link #kill} are called. */
+    ChildUnderTerm(
+            ChildSpec spec,
+            HeldTerm term,
+            Time time,
+            Agenda decisions,
+            Executor errands,
+            BiConsumer<ChildUnderTerm, Event> events) {
+        this.spec = spec;
+        this.term = term;
+        this.time = spec.threadsBy(time);
+        this.decisions = decisions;
+        this.errands = errands;
+        this.events = events;
+        this.run = new ChildRun(spec.start(this), time, this);
+    }
+
+    HeldTerm term() {
+        return term;
+    }
+
+    Optional<Object> startedService() {
+        return run.startedService();
+    }
+
+    boolean owns(Thread thread) {
+        return run.owns(thread);
+    }
+
+    void begin() {
+        run.start();
+    }
+
+    @Override
+    public Child start() throws Exception {
+        return start(time);
+    }
+
+    @Override
+    public Child start(Time clock) throws Exception {
+        term.ensureHeld(); // the process may have been frozen since the start was decided
+        Start start = spec.start();
+        if (start instanceof StartWithTerm underTerm) {
+            return underTerm.recipe().start(term, clock);
+        }
+        if (start instanceof Command command) {
+            return command.environment("HIGHLANDER_KEY", term.key().toString())
+                    .environment("HIGHLANDER_TOKEN", Long.toString(term.token()))
+                    .environment("HIGHLANDER_NODE", term.node())
+                    .start();
+        }
+        return start.start(clock);
+    }
+
+    @Override
+    public boolean isPrompt() {
+        return spec.start().isPrompt();
+    }
+
+    /**
+     * Runs the hooks, then asks the child to end. While the key is held, hooks that block delay the request by a quarter of the
+     * grace. After a loss the child needs that time itself, so the request waits only until every hook has had its turn.
+     */
+    void stop(StopReason why, long killAt) {
+        run.callOff();
+        List<Consumer<StopReason>> hooks = term.takeHooks(why);
+        if (hooks.isEmpty()) {
+            run.stop(why, killAt);
+            return;
+        }
+        AtomicBoolean asked = new AtomicBoolean();
+        Runnable ask = () -> {
+            if (!asked.getAndSet(true)) {
+                run.stop(why, killAt);
+            }
+        };
+        long now = time.nanos();
+        long longest = term.isHeld() ? LONGEST_HOOK_NANOS : 2 * StopHooks.PATIENCE_NANOS;
+        decisions.at(now + Math.min((killAt - now) / 4, longest), () -> errands.execute(ask));
+        new StopHooks(spec.id(), time, hooks, why, ask).start();
+    }
+
+    /** Kills the child. One that was never asked to end still has its hooks run. */
+    void kill(StopReason why) {
+        term.kill();
+        List<Consumer<StopReason>> hooks = term.takeHooks(why);
+        if (!hooks.isEmpty()) {
+            new StopHooks(spec.id(), time, hooks, why, () -> {}).start();
+        }
+        run.kill(why);
+        killedAt = time.nanos();
+    }
+
+    /** When the kill reached the child; {@link Long#MAX_VALUE} before that. */
+    long killedAt() {
+        return killedAt;
+    }
+
+    /** True before the machine hears of the end, which may wait behind the news of many other children. */
+    boolean hasEnded() {
+        return ended;
+    }
+
+    @Override
+    public void started() {
+        events.accept(this, new Event.Started());
+    }
+
+    @Override
+    public void ended(Exit exit) {
+        ended = true;
+        events.accept(this, new Event.Ended(exit));
+    }
+
+    @Override
+    public void stuck() {
+        events.accept(this, new Event.FoundStuck());
+    }
+
+    @Override
+    public void broken(Throwable why) {
+        LOG.log(Level.ERROR, why.getMessage(), why.getCause());
+        events.accept(this, new Event.Broken(why));
+    }
+
+    @Override
+    public void notAsked(Throwable why) {
+        LOG.log(Level.ERROR, "The child " + spec.id() + " could not be asked to end, or could not be killed.", why);
+        events.accept(this, new Event.NotAsked());
+    }
+}

@@ -1,0 +1,56 @@
+package dev.highlander.internal.singleton;
+
+import static dev.highlander.time.Time.plus;
+
+/**
+ * Decides when to halt for a child that has had no time to obey its kill, as after a freeze. The child gets {@link #OBEYS_NANOS}
+ * from its own kill, in time that the process really runs.
+ *
+ * <p>The caller looks every {@link #SLICE_NANOS}. A look counts as one slice however late it comes, so a further freeze, a garbage
+ * collection or a used-up processor quota takes no more than that from the child.
+ */
+final class HaltReprieve {
+    /** How long a child that obeys its kill takes to end. */
+    static final long OBEYS_NANOS = 50_000_000L;
+
+    static final long SLICE_NANOS = 5_000_000L;
+
+    /** Most children have ended by then. A thread dump for each of them would take the processor from the others. */
+    private static final long WARN_NANOS = 15_000_000L;
+
+    enum Verdict {
+        WAIT,
+        /** Tell that the JVM is about to halt, and wait. Comes once, before {@link #HALT}. */
+        WARN,
+        HALT
+    }
+
+    private final long leaseEnd;
+    private final long latestInLease;
+    private final long longestNanos;
+    private long ran;
+    private long ranSinceKill;
+    private boolean warned;
+
+    /** {@code longestNanos} limits the running time in all, because the kill itself may block or never get its turn. */
+    HaltReprieve(long now, long leaseEnd, long longestNanos) {
+        this.leaseEnd = leaseEnd;
+        this.latestInLease = plus(now, Math.max(OBEYS_NANOS, plus(leaseEnd, -now) / 2));
+        this.longestNanos = Math.max(OBEYS_NANOS, longestNanos);
+    }
+
+    /** {@code killedAt} is when the kill reached the child, or {@link Long#MAX_VALUE} if it has not yet. */
+    Verdict look(long now, long killedAt) {
+        ran += SLICE_NANOS;
+        ranSinceKill += Math.max(0, Math.min(SLICE_NANOS, now - killedAt));
+        long left = Math.min(OBEYS_NANOS - ranSinceKill, longestNanos - ran);
+        if (now < leaseEnd) {
+            left = Math.min(left, latestInLease - now); // a halt that can still come within the lease must do so
+        }
+        if (!warned && left <= OBEYS_NANOS - WARN_NANOS) {
+            warned = true;
+            return Verdict.WARN;
+        }
+        return left <= 0 ? Verdict.HALT : Verdict.WAIT;
+    }
+}

@@ -1,0 +1,172 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Term;
+import dev.highlander.internal.hint.LocationMessage;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.Time;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the child of a term from the hold that its lock service has granted. */
+final class HeldTerm implements Term {
+    private final Hold hold;
+    private final String node;
+    private final Time time;
+    private final Function<String, RuntimeException> notHeld;
+    private final long token;
+    private final Instant since;
+    /** By places of their own: the same code may be given twice, and taken back once. */
+    private final Map<Object, Consumer<StopReason>> hooks = new LinkedHashMap<>();
+
+    private @Nullable StopReason stopping;
+    private volatile boolean over;
+    private volatile boolean killed;
+    private volatile @Nullable URI address;
+    private volatile Runnable whenPublished = () -> {};
+    private volatile long progressedAt = Long.MIN_VALUE;
+
+    HeldTerm(Hold hold, String node, Time time, Function<String, RuntimeException> notHeld) {
+        this(hold, node, time, notHeld, time.instant());
+    }
+
+    private HeldTerm(Hold hold, String node, Time time, Function<String, RuntimeException> notHeld, Instant since) {
+        this.hold = hold;
+        this.node = node;
+        this.time = time;
+        this.notHeld = notHeld;
+        this.token = hold.token();
+        this.since = since;
+    }
+
+    /** The same term for another child, while this one is over. */
+    HeldTerm again() {
+        end();
+        return new HeldTerm(hold, node, time, notHeld, since);
+    }
+
+    /** {@code code} is run whenever the child has published an address. */
+    void whenPublished(Runnable code) {
+        whenPublished = code;
+    }
+
+    Optional<URI> address() {
+        return Optional.ofNullable(address);
+    }
+
+    @Override
+    public Key key() {
+        return hold.key();
+    }
+
+    @Override
+    public String node() {
+        return node;
+    }
+
+    @Override
+    public long token() {
+        return token;
+    }
+
+    @Override
+    public Instant since() {
+        return since;
+    }
+
+    @Override
+    public boolean isHeld() {
+        return !over && time.nanos() < hold.deadBy();
+    }
+
+    @Override
+    public boolean isKilled() {
+        return killed;
+    }
+
+    void kill() {
+        killed = true;
+    }
+
+    @Override
+    public Duration remaining() {
+        return Duration.ofNanos(over ? 0 : Math.max(0, hold.deadBy() - time.nanos()));
+    }
+
+    @Override
+    public void ensureHeld(Duration atLeast) {
+        Duration left = remaining();
+        if (!isHeld() || left.compareTo(atLeast) < 0) {
+            throw notHeld.apply("The key " + key()
+                    + (left.isZero()
+                            ? " is no longer held under token " + token + ", so another node may run its child."
+                            : " is certain for " + left.toMillis() + " ms more, not " + atLeast.toMillis()
+                                    + ", and then another node may run its child.")
+                    + " Stop here; what was done so far may have to be undone or repeated.");
+        }
+    }
+
+    @Override
+    public Subscription onStop(Consumer<StopReason> code) {
+        Object place = new Object();
+        StopReason now;
+        synchronized (hooks) {
+            now = stopping;
+            if (now == null) {
+                hooks.put(place, code);
+            }
+        }
+        if (now != null) {
+            StopReason why = now;
+            time.fork("highlander-on-stop", () -> code.accept(why));
+        }
+        return () -> takeBack(place);
+    }
+
+    private void takeBack(Object place) {
+        synchronized (hooks) {
+            hooks.remove(place);
+        }
+    }
+
+    @Override
+    public void progress() {
+        progressedAt = time.nanos();
+    }
+
+    @Override
+    public void publish(URI where) {
+        address = LocationMessage.checkedAddress(where);
+        whenPublished.run();
+    }
+
+    /** When it was last told of; {@link Long#MIN_VALUE} for never. */
+    long progressedAt() {
+        return progressedAt;
+    }
+
+    /** The key may be another's from now on. */
+    void end() {
+        over = true;
+    }
+
+    /** The hooks to run, in the order given; none the second time. */
+    List<Consumer<StopReason>> takeHooks(StopReason why) {
+        synchronized (hooks) {
+            List<Consumer<StopReason>> taken =
+                    stopping == null ? hooks.values().stream().toList() : List.of();
+            stopping = why;
+            return taken;
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package dev.highlander.internal.singleton;
+
+/**
+ * Follows what steps of the wall clock and pauses of the process have taken from the lease of one hold. It reads no clock.
+ *
+ * <p>A hold counts every leap of the wall clock against its lease, and does not tell when its last check was sent. But a deadline
+ * that it has shown once stays true by the boot clock, less what the machine has slept since.
+ */
+final class LeaseDisturbances {
+    /** Timers are late by less than this on a healthy machine. */
+    private static final long PAUSE_NANOS = 100_000_000L;
+
+    private long shown = Long.MIN_VALUE;
+    private long lastLeap;
+    private long lastSteps;
+    private long stepped;
+    private long step;
+    private long slept;
+    private long late;
+
+    /**
+     * Takes in the present deadline of the hold, with {@code Time.leap()} and {@code Time.steps()} of the same moment.
+     *
+     * @param lateNanos how long ago the caller's timer was due
+     */
+    void look(long deadBy, long leap, long steps, long lateNanos) {
+        if (shown != Long.MIN_VALUE) {
+            long newStep = steps - lastSteps;
+            long newSleep = leap - lastLeap - newStep;
+            long fall = shown + stepped - newSleep - deadBy;
+            // A deadline may fall for another reason too, so no more than the steps is given back.
+            stepped = Math.max(0, Math.min(fall, stepped + newStep));
+            step = newStep > 0 ? newStep : step;
+            slept += newSleep > PAUSE_NANOS ? newSleep : 0;
+            late += lateNanos > PAUSE_NANOS ? lateNanos : 0;
+        }
+        shown = deadBy == Long.MAX_VALUE ? Long.MIN_VALUE : deadBy;
+        lastLeap = leap;
+        lastSteps = steps;
+    }
+
+    /** Forgets the pauses so far, because the key has outlasted them. */
+    void outlasted() {
+        slept = 0;
+        late = 0;
+    }
+
+    /** By how much the lease would certainly last longer if the wall clock had not been set forward. */
+    long stepped() {
+        return stepped;
+    }
+
+    /** The size of the last step, if it still shortens the lease; otherwise zero. */
+    long step() {
+        return stepped > 0 ? step : 0;
+    }
+
+    /** How far the wall clock has leapt where a suspend is possible. */
+    long slept() {
+        return slept;
+    }
+
+    /** The least time for which the process has not run. */
+    long late() {
+        return late;
+    }
+}

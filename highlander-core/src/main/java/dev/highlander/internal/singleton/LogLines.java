@@ -1,0 +1,138 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.NotHeldException;
+import dev.highlander.Reason;
+import dev.highlander.Transition;
+import dev.highlander.lock.Holder;
+import dev.highlander.time.DurationText;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Puts what becomes of a singleton into words for people who don't know the code. */
+final class LogLines {
+    /** A line of the log. A {@code cause} is logged with its stack trace. */
+    record Line(Level level, String text, @Nullable Throwable cause) {
+        private static Line info(String text) {
+            return new Line(Level.INFO, text, null);
+        }
+    }
+
+    private LogLines() {}
+
+    /**
+     * Tells a change of state, unless it is of no interest by itself.
+     *
+     * @param aside how long this node leaves the key to others after the change
+     */
+    static Optional<Line> changed(Transition change, Optional<Duration> aside) {
+        return Optional.ofNullable(
+                switch (change.to()) {
+                    case RUNNING ->
+                        Line.info("running here"
+                                + (change.token().isPresent()
+                                        ? ", with token " + change.token().getAsLong()
+                                        : ""));
+                    case STOPPING -> stopping(change);
+                    case STARTING ->
+                        change.reason() == Reason.SETTLED ? null : ended(change, "It is started again now.");
+                    case STANDBY ->
+                        ended(
+                                change,
+                                aside.map(time ->
+                                                "This node leaves the key to others for " + DurationText.of(time) + ".")
+                                        .orElse(""));
+                    case CLOSED -> change.from().hasChild() ? ended(change, "") : null;
+                    case SETTLING, STUCK ->
+                        null; // The journal tells how long the first takes, and what the second means.
+                });
+    }
+
+    private static Line stopping(Transition change) {
+        String why = change.cause().map(cause -> ": " + cause.getMessage()).orElse("");
+        return switch (change.reason()) {
+            case CLOSED -> Line.info("stopping");
+            case STEPPED_DOWN -> Line.info("stopping, because this node was asked to give up the key");
+            case NO_PROGRESS, FAILED -> new Line(Level.WARNING, "stopping" + why, null);
+            default -> Line.info("lost the key, because " + loss(change.reason()) + "; stopping");
+        };
+    }
+
+    private static Line ended(Transition change, String next) {
+        Throwable cause = change.cause().orElse(null);
+        String then = next.isEmpty() ? "" : ". " + next;
+        return switch (change.reason()) {
+            case COMPLETED -> Line.info("completed" + then);
+            case FAILED -> new Line(Level.WARNING, "failed" + then, cause);
+            case START_FAILED -> new Line(Level.WARNING, "could not be started" + then, cause);
+            case NO_PROGRESS -> new Line(Level.WARNING, "stopped for lack of progress" + then, null);
+            case CRASH_LOOP -> new Line(Level.WARNING, "keeps ending here" + then, cause);
+            case STOPPED -> Line.info("stopped" + with(cause) + then);
+            case STEPPED_DOWN -> Line.info("gave up the key before the start" + then);
+            default -> Line.info("lost the key, because " + loss(change.reason()) + with(cause) + then);
+        };
+    }
+
+    /** Names the cause, unless it only shows that the child was stopped. */
+    private static String with(@Nullable Throwable cause) {
+        return cause == null || cause instanceof InterruptedException || cause instanceof NotHeldException
+                ? ""
+                : ", with " + cause;
+    }
+
+    private static String loss(Reason reason) {
+        return switch (reason) {
+            case DISCONNECTED -> "the lock service is unreachable";
+            case CONFLICT -> "another node holds it as well";
+            case QUORUM -> "too few nodes are connected";
+            case REVOKED -> "the lock service took it away";
+            default -> "it was not confirmed in time";
+        };
+    }
+
+    /** Names what the machine has done to a lease, in sentences that follow another. Empty if it has done nothing. */
+    static String disturbed(LeaseDisturbances seen) {
+        String text = "";
+        if (seen.step() > 0) {
+            text += " The wall clock was set forward by " + text(seen.step()) + ", which counts against the lease.";
+        }
+        if (seen.slept() > 0) {
+            text += " The machine was suspended, or its wall clock set forward, by " + text(seen.slept())
+                    + ", so the child had less time to end.";
+        }
+        if (seen.late() > 0) {
+            text += " This process was frozen or overloaded for at least " + text(seen.late())
+                    + ", so the child had less time to end.";
+        }
+        return text;
+    }
+
+    static String leapt(long nanos, boolean isStep) {
+        return (isStep
+                        ? "The wall clock was set forward by " + text(nanos)
+                        : "The machine was suspended, or its wall clock set forward, by " + text(nanos))
+                + ". That time counts against the lease, so this node may give up its keys.";
+    }
+
+    private static String text(long nanos) {
+        return DurationText.of(Duration.ofNanos(nanos));
+    }
+
+    static String settling(Duration left) {
+        return "starting in " + DurationText.of(left) + ", because an earlier copy might still be running until then";
+    }
+
+    /** {@code node} is the name of the node that stands by. */
+    static String standingBy(Holder holder, String node) {
+        return "standing by: " + holder.node() + " holds the key"
+                + holder.since()
+                        .map(since -> " since " + since.truncatedTo(ChronoUnit.SECONDS))
+                        .orElse("")
+                + (holder.node().equals(node)
+                        ? ". This node has the same name, so the holder is another Highlander in this process, such as that of"
+                                + " another application context, or a node with an equal name"
+                        : "");
+    }
+}

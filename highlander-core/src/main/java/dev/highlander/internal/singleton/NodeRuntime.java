@@ -1,0 +1,181 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Highlander;
+import dev.highlander.NotHeldException;
+import dev.highlander.internal.hint.KnownStandstills;
+import dev.highlander.internal.hint.LocalSingleton;
+import dev.highlander.internal.hint.LocationRunner;
+import dev.highlander.internal.hint.PlacementRunner;
+import dev.highlander.internal.hint.RequestHandler;
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The three threads that the singletons of one {@link Highlander} share while there are any: one decides and watches
+ * deadlines, and does no I/O and no foreign code; one starts and stops children; the last logs and calls listeners.
+ */
+public final class NodeRuntime {
+    private final Locks locks;
+    private final Time time;
+    private final System.Logger log;
+    /** For the shared threads, which must not keep that of whichever application opened the first singleton. */
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+    private final Function<String, RuntimeException> notHeld;
+    private final Supplier<List<LocalSingleton>> singletons = this::local;
+    private final LocationRunner locations;
+    private final RequestHandler requests;
+    private final Set<SingletonRunner> open = new HashSet<>();
+    private @Nullable Threads threads;
+    private long leap;
+    private long steps;
+
+    /**
+     * Where a runner does its work.
+     *
+     * @param decisions decides and watches deadlines
+     * @param errands starts and stops children
+     * @param events logs and calls listeners
+     * @param placements decides who gets the keys of this node
+     */
+    public record Threads(Agenda decisions, ChildExecutor errands, Agenda events, PlacementRunner placements) {}
+
+    /**
+     * @param log gets the log lines of the singletons
+     * @param notHeld makes a {@link NotHeldException} from its message, because only the released package can call that constructor
+     */
+    public NodeRuntime(Locks locks, System.Logger log, Function<String, RuntimeException> notHeld) {
+        this.locks = locks;
+        this.time = locks.time();
+        this.log = log;
+        this.notHeld = notHeld;
+        this.locations = new LocationRunner(locks, singletons);
+        this.requests = new RequestHandler(locks, singletons);
+    }
+
+    System.Logger log() {
+        return log;
+    }
+
+    Function<String, RuntimeException> notHeld() {
+        return notHeld;
+    }
+
+    public LocationRunner locations() {
+        return locations;
+    }
+
+    KnownStandstills standstills() {
+        return requests.standstills();
+    }
+
+    /** Others see the runner when it is complete. */
+    public SingletonRunner enter(Function<Threads, SingletonRunner> make) {
+        return Daemons.callWith(loader, () -> add(make));
+    }
+
+    private synchronized SingletonRunner add(Function<Threads, SingletonRunner> make) {
+        Threads shared = threads;
+        if (shared == null) {
+            String node = locks.node().name();
+            Agenda decisions = time.agenda("highlander " + node);
+            ChildExecutor errands = new ChildExecutor(time, "highlander-children " + node, decisions);
+            shared = new Threads(
+                    decisions,
+                    errands,
+                    time.agenda("highlander-events " + node),
+                    new PlacementRunner(locks, singletons, decisions));
+            threads = shared;
+            leap = time.leap();
+            steps = time.steps();
+            locks.guarantee().lease().ifPresent(lease -> {
+                watchForSuspend(decisions, lease);
+                Rehearsal.once(time);
+            });
+        }
+        SingletonRunner runner = make.apply(shared);
+        if (open.isEmpty()) {
+            locations.haveSingletons(true);
+            requests.haveSingletons(true);
+        }
+        open.add(runner);
+        return runner;
+    }
+
+    public synchronized List<SingletonRunner> open() {
+        return List.copyOf(open);
+    }
+
+    private synchronized List<LocalSingleton> local() {
+        return List.copyOf(open);
+    }
+
+    synchronized int size() {
+        return open.size();
+    }
+
+    synchronized void leave(SingletonRunner runner) {
+        Threads shared = threads;
+        if (open.remove(runner) && open.isEmpty() && shared != null) {
+            threads = null;
+            shared.placements.end();
+            // After what is still to be done: a hold that was granted meanwhile has to be released.
+            shared.decisions.execute(() -> {
+                shared.errands.close();
+                shared.decisions.close();
+            });
+            shared.events.execute(shared.events::close);
+            locations.haveSingletons(false);
+            requests.haveSingletons(false);
+        }
+    }
+
+    private void tickAfterLeap(Lease lease) {
+        long seen = time.leap();
+        Set<SingletonRunner> all;
+        synchronized (this) {
+            if (seen == leap) {
+                return;
+            }
+            long by = seen - leap;
+            long stepsBefore = steps;
+            leap = seen;
+            steps = time.steps();
+            boolean isStep = steps - stepsBefore > by / 2;
+            if (by >= lease.margin() && threads != null) {
+                threads.events.execute(() -> log.log(Level.WARNING, LogLines.leapt(by, isStep)));
+            }
+            all = Set.copyOf(open);
+        }
+        all.forEach(SingletonRunner::tick);
+    }
+
+    /**
+     * A suspended machine wakes with its timers as late as it slept, since threads wait by the monotonic clock: so this
+     * looks at the other one often enough.
+     */
+    private void watchForSuspend(Agenda agenda, Lease lease) {
+        long every = Math.min(100_000_000L, lease.margin() / 2);
+        Runnable watch = new Runnable() { // made once, since there may be no memory for it later
+                    @Override
+                    public void run() {
+                        try {
+                            tickAfterLeap(lease);
+                        } finally {
+                            agenda.at(time.nanos() + every, this);
+                        }
+                    }
+                };
+        agenda.at(time.nanos() + every, watch);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Singleton;
+import dev.highlander.SingletonListener;
+import dev.highlander.Standstill;
+import dev.highlander.State;
+import dev.highlander.Term;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.StuckChildException;
+import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.ChildCounts;
+import dev.highlander.supervisor.ChildInfo;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A runner as its user sees it. */
+public record OpenSingleton(SingletonRunner runner) implements Singleton {
+    @Override
+    public Key key() {
+        return runner.key();
+    }
+
+    @Override
+    public State state() {
+        return runner.state();
+    }
+
+    @Override
+    public Optional<Term> term() {
+        return runner.term();
+    }
+
+    @Override
+    public <T> Optional<T> service(Class<T> type) {
+        return runner.startedService().filter(type::isInstance).map(type::cast);
+    }
+
+    @Override
+    public List<ChildInfo> whichChildren() {
+        return runner.children();
+    }
+
+    @Override
+    public ChildCounts countChildren() {
+        return ChildCounts.of(whichChildren());
+    }
+
+    @Override
+    public Optional<Duration> settling() {
+        return runner.settling();
+    }
+
+    @Override
+    public Optional<Duration> standingAside() {
+        return runner.standingAside();
+    }
+
+    @Override
+    public Optional<Standstill> standstill() {
+        return runner.standstill();
+    }
+
+    @Override
+    public boolean isCandidate() {
+        return runner.placement().isCandidate();
+    }
+
+    @Override
+    public boolean awaitRunning(Duration max) throws InterruptedException {
+        long nanos = TimeUnit.NANOSECONDS.convert(max);
+        return runner.await(state -> state == State.RUNNING || state == State.CLOSED, nanos)
+                && runner.state() == State.RUNNING;
+    }
+
+    @Override
+    public CompletionStage<Exit> closed() {
+        CompletableFuture<Exit> closed = runner.ended();
+        // What depends on it would else hold up the thread that watches the deadlines of all.
+        CompletableFuture<Exit> told = closed.thenApplyAsync(exit -> exit, runner.journal()::execute);
+        if (closed.isDone()) { // and there may be nobody left to tell it
+            told.complete(closed.join());
+        }
+        return told.minimalCompletionStage();
+    }
+
+    @Override
+    public void stepDown(Duration standAside) {
+        Objects.requireNonNull(standAside, "standAside");
+        runner.stepDown(RestartPolicy.nanosAside(standAside));
+    }
+
+    @Override
+    public Subscription listen(SingletonListener listener) {
+        return runner.journal().listen(listener);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof OpenSingleton singleton && singleton.runner == runner;
+    }
+
+    @Override
+    public int hashCode() {
+        return runner.hashCode();
+    }
+
+    /** Asks for what {@link #close} waits for. */
+    public void beginToClose() {
+        runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+    }
+
+    @Override
+    public void close() {
+        beginToClose();
+        boolean interrupted = false;
+        try {
+            while (true) {
+                // Asked again after an interrupt: who closes may be a child that has just begun, and is not known yet.
+                if (runner.owns(Thread.currentThread())) {
+                    return;
+                }
+                try {
+                    runner.await(state -> state == State.CLOSED || state == State.STUCK, Long.MAX_VALUE);
+                    break;
+                } catch (InterruptedException e) {
+                    interrupted = true; // a child must not be left behind because its closer is in a hurry
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        if (runner.state() == State.STUCK) {
+            throw new StuckChildException("The child " + runner.spec().id() + " of singleton " + key()
+                    + " has ignored its kill and still runs, so its key is not released. Make it end when interrupted, or"
+                    + " close what it waits for in a Term.onStop hook.");
+        }
+    }
+}

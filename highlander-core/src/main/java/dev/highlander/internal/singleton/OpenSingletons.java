@@ -1,0 +1,136 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Singleton;
+import dev.highlander.State;
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.supervisor.Supervisor;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The singletons that are open in this JVM, of which some are closed in an orderly way when it shuts down, with the locks
+ * of all whose Highlander has the hook; those in a supervisor are its to close.
+ */
+public final class OpenSingletons {
+    private static final System.Logger LOG = System.getLogger("dev.highlander");
+    private static final Map<OpenSingleton, Closer> OPEN = new LinkedHashMap<>();
+    /** Given to the JVM only while there is something to close: else an undeployed application would never be garbage. */
+    private static final Thread HOOK = Daemons.shared("highlander-shutdown", OpenSingletons::closeAll);
+
+    private static int toClose;
+
+    /** Who closes a singleton when the JVM shuts down. */
+    public enum Closer {
+        HOOK,
+        /** And then the hook closes its locks. */
+        SUPERVISOR,
+        SOMEBODY_ELSE
+    }
+
+    private OpenSingletons() {}
+
+    public static void add(OpenSingleton singleton, Closer closer) {
+        synchronized (OPEN) {
+            OPEN.put(singleton, closer);
+            if (closer != Closer.SOMEBODY_ELSE && toClose++ == 0) {
+                try {
+                    Runtime.getRuntime().addShutdownHook(HOOK);
+                } catch (IllegalStateException e) {
+                    // The JVM is going down already; its end releases what this would have.
+                    LOG.log(Level.DEBUG, "Opened during shutdown: {0}", singleton.key());
+                }
+            }
+        }
+    }
+
+    public static void forget(Singleton singleton) {
+        synchronized (OPEN) {
+            Closer closer = OPEN.remove(singleton);
+            if (closer != null && closer != Closer.SOMEBODY_ELSE && --toClose == 0) {
+                try {
+                    boolean unused = Runtime.getRuntime().removeShutdownHook(HOOK);
+                } catch (IllegalStateException e) {
+                    // It runs.
+                }
+            }
+        }
+    }
+
+    public static Optional<Singleton> find(Key key) {
+        List<Singleton> all;
+        synchronized (OPEN) {
+            all = OPEN.keySet().stream()
+                    .filter(singleton -> singleton.key().normal().equals(key.normal()))
+                    .map(Singleton.class::cast)
+                    .toList();
+        }
+        // A singleton that has just closed is forgotten a moment later.
+        List<Singleton> open = all.stream()
+                .filter(singleton -> singleton.state() != State.CLOSED)
+                .toList();
+        return open.stream()
+                .filter(singleton -> singleton.state().hasChild())
+                .findFirst()
+                .or(() -> open.stream().findFirst());
+    }
+
+    /**
+     * Supervisors first, which close the singletons in them. All others are asked first, the latest first; then waited
+     * for; and then their locks, which tell the other nodes; but not those of what somebody else has to close.
+     */
+    public static void closeAll() {
+        // Without lambdas: this runs once in a JVM, and other nodes wait for it meanwhile.
+        List<OpenSingleton> latestFirst = closedBy(Closer.HOOK);
+        Set<Locks> locks = locksOf(latestFirst);
+        locks.addAll(locksOf(closedBy(Closer.SUPERVISOR)));
+        Supervisor.closeAll();
+        Collections.reverse(latestFirst);
+        for (OpenSingleton singleton : latestFirst) {
+            singleton.beginToClose();
+        }
+        for (OpenSingleton singleton : latestFirst) {
+            close(singleton);
+        }
+        locks.removeAll(locksOf(closedBy(Closer.SUPERVISOR)));
+        for (Locks each : locks) {
+            close(each);
+        }
+    }
+
+    private static Set<Locks> locksOf(List<OpenSingleton> singletons) {
+        Set<Locks> locks = new LinkedHashSet<>();
+        for (OpenSingleton singleton : singletons) {
+            locks.add(singleton.runner().locks());
+        }
+        return locks;
+    }
+
+    private static List<OpenSingleton> closedBy(Closer closer) {
+        List<OpenSingleton> some = new ArrayList<>();
+        synchronized (OPEN) {
+            for (Map.Entry<OpenSingleton, Closer> each : OPEN.entrySet()) {
+                if (each.getValue() == closer) {
+                    some.add(each.getKey());
+                }
+            }
+        }
+        return some;
+    }
+
+    private static void close(AutoCloseable closeable) {
+        try {
+            closeable.close();
+        } catch (Exception e) {
+            LOG.log(Level.ERROR, "Something is left open while the JVM shuts down: " + e.getMessage());
+        }
+    }
+}

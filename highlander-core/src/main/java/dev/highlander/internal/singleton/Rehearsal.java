@@ -1,0 +1,221 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.SingletonListener;
+import dev.highlander.State;
+import dev.highlander.TermTask;
+import dev.highlander.Transition;
+import dev.highlander.internal.hint.Placement;
+import dev.highlander.internal.singleton.RestartPolicy.Intensity;
+import dev.highlander.internal.singleton.SingletonMachine.Policy;
+import dev.highlander.lock.Bounds;
+import dev.highlander.lock.Claim;
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Listeners;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Loss;
+import dev.highlander.lock.Node;
+import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.Backoff;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Restart;
+import dev.highlander.time.Time;
+import java.util.List;
+import java.util.Optional;
+import java.util.ResourceBundle;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plays the whole life of a singleton, with a lock service, a child and a log that nobody else sees.
+ *
+ * <p>A JVM loads and links code when it first runs. Without the rehearsal, that would take most of the time of the first takeover,
+ * and most JVMs have only one. It would also happen when a process that was frozen resumes after the end of its lease, and
+ * delay the stop of its child.
+ */
+final class Rehearsal implements Locks, SingletonListener {
+    private static final AtomicBoolean DONE = new AtomicBoolean();
+    private static final String NAME = "rehearsal";
+    private static final long LONG_NANOS = 60_000_000_000L;
+
+    private final Time time;
+    private final Node node = Node.named(NAME);
+    private final Listeners<Condition> conditions = new Listeners<>();
+    private final NodeRuntime control;
+    private final SingletonRunner runner;
+    private @Nullable Claimant claimant;
+    private volatile @Nullable Rehearsed hold;
+    private int terms;
+
+    Rehearsal(Time time) {
+        this.time = time;
+        this.control = new NodeRuntime(this, new Silent(), IllegalStateException::new);
+        Policy policy = new Policy(
+                LONG_NANOS,
+                1,
+                1,
+                false,
+                RestartPolicy.started(
+                        Restart.ALWAYS, new Intensity(3, LONG_NANOS, false, LONG_NANOS), Backoff.DEFAULT, () -> 0));
+        TermTask body = term -> new CountDownLatch(1).await();
+        ChildSpec child = ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
+        this.runner = control.enter(threads -> new SingletonRunner(
+                Key.of(NAME), child, this, policy, control, threads, JvmHalt.real(), null, Placement.ANYWHERE));
+    }
+
+    /** In the first call of this JVM; not by clocks that a test turns. */
+    static void once(Time time) {
+        if (time == Time.system() && !DONE.getAndSet(true)) {
+            var unused = time.fork("highlander-rehearsal", () -> {
+                try {
+                    var unusedToo = new Rehearsal(time).run();
+                } catch (OutOfMemoryError | LinkageError e) {
+                    // No thread is left, or the application has ended meanwhile. Nothing depends on the rehearsal.
+                }
+            });
+        }
+    }
+
+    /** Returns at once. The future completes when the singleton is closed. */
+    CompletableFuture<Exit> run() {
+        runner.open(new OpenSingleton(runner), List.of(this));
+        return runner.ended();
+    }
+
+    /** Ends each term in another way: by the end of its lease, by a loss, by a step down and by a stop. */
+    @Override
+    public void changed(Transition transition) {
+        Rehearsed present = hold;
+        if (transition.to() != State.RUNNING || present == null) {
+            return;
+        }
+        switch (++terms) {
+            case 1 -> {
+                present.deadBy = 0;
+                runner.tick();
+            }
+            case 2 -> present.claimant.lost(present, Loss.DISCONNECTED);
+            case 3 -> runner.stepDown(1);
+            default -> {
+                // As a shutdown hook does.
+                var unused = time.fork("highlander-rehearsal", new OpenSingleton(runner)::close);
+            }
+        }
+    }
+
+    int terms() {
+        return terms;
+    }
+
+    @Override
+    public Claim claim(Key key, Claimant by) {
+        claimant = by;
+        grant();
+        return () -> claimant = null;
+    }
+
+    private void grant() {
+        Claimant present = claimant;
+        if (present != null) {
+            Rehearsed next = new Rehearsed(present);
+            hold = next;
+            present.granted(next);
+            present.startable(next);
+        }
+    }
+
+    private final class Rehearsed implements Hold {
+        private final Claimant claimant;
+        private volatile long deadBy = time.nanos() + LONG_NANOS;
+
+        Rehearsed(Claimant claimant) {
+            this.claimant = claimant;
+        }
+
+        @Override
+        public Key key() {
+            return runner.key();
+        }
+
+        @Override
+        public long token() {
+            return 0;
+        }
+
+        @Override
+        public long startNotBefore() {
+            return 0;
+        }
+
+        @Override
+        public long deadBy() {
+            return deadBy;
+        }
+
+        @Override
+        public void release() {
+            grant();
+        }
+    }
+
+    @Override
+    public CompletionStage<Optional<Holder>> holder(Key key) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    @Override
+    public Guarantee guarantee() {
+        return new Guarantee(true, true, Optional.empty(), Bounds.NONE);
+    }
+
+    @Override
+    public Condition condition() {
+        return Condition.ready();
+    }
+
+    @Override
+    public Subscription listen(Consumer<Condition> listener) {
+        return conditions.listen(listener);
+    }
+
+    @Override
+    public Node node() {
+        return node;
+    }
+
+    @Override
+    public Time time() {
+        return time;
+    }
+
+    @Override
+    public void close() {}
+
+    /** Writes nothing. All levels are on, so that the journal makes its lines. */
+    private static final class Silent implements System.Logger {
+        @Override
+        public String getName() {
+            return NAME;
+        }
+
+        @Override
+        public boolean isLoggable(Level level) {
+            return true;
+        }
+
+        @Override
+        public void log(Level level, @Nullable ResourceBundle bundle, String text, @Nullable Throwable thrown) {}
+
+        @Override
+        public void log(Level level, @Nullable ResourceBundle bundle, String format, Object... values) {}
+    }
+}

@@ -1,0 +1,115 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.internal.singleton.SingletonMachine.Next;
+import dev.highlander.internal.singleton.SingletonMachine.Restarts;
+import dev.highlander.supervisor.Backoff;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Restart;
+import dev.highlander.supervisor.RestartWindow;
+import dev.highlander.time.DurationText;
+import java.time.Duration;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What becomes of a singleton whose child has ended by itself: restarts within an intensity, in place or not, and a time to
+ * stand aside for one that keeps ending.
+ *
+ * <p>One for all the runs of a wrapped child in this JVM, so that a restart by its supervisor is not forgotten.
+ */
+public final class RestartPolicy implements Restarts {
+    /**
+     * How much is borne.
+     *
+     * @param most this many restarts within the window
+     * @param windowNanos the time in which they are counted
+     * @param inPlace whether these are done here, under the same term
+     * @param standAsideNanos how long another node is left to try when there would be more; 0 for never
+     */
+    public record Intensity(int most, long windowNanos, boolean inPlace, long standAsideNanos) {}
+
+    private final Restart when;
+    private final Intensity intensity;
+    private final @Nullable Backoff backoff;
+    private final DoubleSupplier random;
+
+    // Guarded by this.
+    private @Nullable RestartWindow restarts; // none yet: of thousands of keys, few have any
+    private int inARow;
+    private boolean stoodAside;
+
+    private RestartPolicy(Restart when, Intensity intensity, @Nullable Backoff backoff, DoubleSupplier random) {
+        this.when = when;
+        this.intensity = intensity;
+        this.backoff = backoff;
+        this.random = random;
+    }
+
+    /** Refuses a time to stand aside that is out of range. */
+    public static long nanosAside(Duration howLong) {
+        if (howLong.isNegative() || howLong.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "A time of " + DurationText.of(howLong) + " to stand aside is out of range. Use zero to a day.");
+        }
+        return howLong.toNanos();
+    }
+
+    /** For a child that is restarted for ever, with backoff; {@code random} gives numbers in [0, 1). */
+    public static RestartPolicy started(Restart when, Intensity intensity, Backoff backoff, DoubleSupplier random) {
+        return new RestartPolicy(when, intensity, backoff, random);
+    }
+
+    /** For a child under a supervisor, which is told of its end. */
+    public static RestartPolicy wrapped(Restart when, Intensity intensity) {
+        return new RestartPolicy(when, intensity, null, () -> 0);
+    }
+
+    @Override
+    public synchronized Next after(Exit exit, long ranFor, long now) {
+        if (!when.after(exit)) {
+            return new Next.Over(false);
+        }
+        ran(ranFor);
+        return backoff == null ? underASupervisor(now) : forEver(backoff, now);
+    }
+
+    @Override
+    public synchronized void ran(long ranFor) {
+        if (ranFor
+                >= (backoff == null ? intensity.standAsideNanos : backoff.max().toNanos())) {
+            inARow = 0;
+            stoodAside = false;
+        }
+    }
+
+    private boolean isOneTooMany(long now) {
+        RestartWindow present = restarts == null ? new RestartWindow(intensity.most, intensity.windowNanos) : restarts;
+        restarts = present;
+        return present.isOneTooMany(now);
+    }
+
+    private Next underASupervisor(long now) {
+        if (!isOneTooMany(now)) {
+            return intensity.inPlace ? new Next.InPlace() : new Next.Over(false);
+        }
+        restarts = null;
+        if (intensity.standAsideNanos == 0 || stoodAside) {
+            return new Next.Over(true);
+        }
+        stoodAside = true;
+        return new Next.Aside(intensity.standAsideNanos);
+    }
+
+    private Next forEver(Backoff waits, long now) {
+        boolean tooMany = isOneTooMany(now);
+        if (intensity.inPlace && !tooMany) {
+            return new Next.InPlace();
+        }
+        restarts = null;
+        long wait = waits.nanos(inARow++, random.getAsDouble());
+        boolean loop = intensity.inPlace || inARow > intensity.most;
+        return loop && intensity.standAsideNanos > 0
+                ? new Next.Aside(Math.max(wait, intensity.standAsideNanos))
+                : new Next.Later(wait);
+    }
+}

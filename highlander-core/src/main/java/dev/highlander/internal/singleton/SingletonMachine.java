@@ -1,0 +1,600 @@
+package dev.highlander.internal.singleton;
+
+import static dev.highlander.time.Time.plus;
+
+import dev.highlander.Reason;
+import dev.highlander.State;
+import dev.highlander.lock.Loss;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides about one key on one node. Events and the time go in, actions come out. There are no threads, no I/O and no clock.
+ *
+ * <pre>
+ *   STANDBY -> SETTLING -> STARTING -> RUNNING -> STOPPING -> STANDBY | CLOSED
+ *                                                    |
+ *                                                  STUCK
+ * </pre>
+ *
+ * A restart in place also leads from STARTING, RUNNING and STOPPING to STARTING. These rules hold for every order of events:
+ *
+ * <ul>
+ *   <li>A child starts only under a hold that is startable and leaves time to stop the child.
+ *   <li>A child starts again only when the one before it is gone. It does not if a stop has begun for another reason than the child's
+ *       own failure.
+ *   <li>A key is released, or claimed again, only when there is no child.
+ *   <li>A stop that has begun is never taken back.
+ *   <li>During a standstill, the key is neither claimed nor kept. During a deferral, a child that runs keeps it.
+ *   <li>When the hold is lost, or too little of its lease is left, the child is stopped, then killed, then declared stuck. Each step
+ *       comes early enough that the next holder's child does not meet it.
+ *   <li>A step of the wall clock counts against the lease, so it stops the child. It does not shorten the time for that stop.
+ * </ul>
+ *
+ * <p>Each call has the {@code deadBy} of the present hold, because that moves without an event. The caller sends {@link Event.Tick} at
+ * {@link #wakeAt}.
+ */
+public final class SingletonMachine {
+    /** In an ordered stop, a child is stuck if it still runs this long after its kill. */
+    static final long KILL_WAIT_NANOS = 1_000_000_000L;
+
+    sealed interface Event {
+        record Granted() implements Event {}
+
+        record Startable() implements Event {}
+
+        record Lost(Loss why) implements Event {}
+
+        record Started() implements Event {}
+
+        /** Nothing of the child runs: it ended, or could not be started. */
+        record Ended(Exit exit) implements Event {}
+
+        /** Something that the child has started ignores its kill, so more time would not help. */
+        record FoundStuck() implements Event {}
+
+        /** The child was started, but can't tell whether it still runs. */
+        record Broken(Throwable why) implements Event {}
+
+        /** The child could not be asked to end, or could not be killed. */
+        record NotAsked() implements Event {}
+
+        record Close(StopReason why, long killBy) implements Event {}
+
+        record StepDown(long until) implements Event {}
+
+        /** From now on this node may not have the key, or it may again. */
+        record Standstill(boolean begins) implements Event {}
+
+        /** Until that time this node leaves the key to another one, unless a child is here. It replaces the last such time. */
+        record Deferral(long until) implements Event {}
+
+        record Progressed(long at) implements Event {}
+
+        record Tick() implements Event {}
+    }
+
+    /** What the runner has to do, in this order. */
+    sealed interface Action {
+        record Claim() implements Action {}
+
+        record Withdraw() implements Action {}
+
+        record StartChild() implements Action {}
+
+        record StopChild(StopReason why, long killAt) implements Action {}
+
+        record KillChild(StopReason why) implements Action {}
+
+        /** The child has ignored its kill. {@code halting} tells whether the JVM halts unless the child ends in time. */
+        record Stuck(boolean lost, boolean halting) implements Action {}
+
+        /**
+         * A stuck child has lost its key, so its process has to end.
+         *
+         * @param reprieve decides when, if the child has had no time to obey its kill; null for at once
+         */
+        record Halt(@Nullable HaltReprieve reprieve) implements Action {}
+
+        /** Gives the key back. {@code why} tells how the term ended. */
+        record Release(Reason why) implements Action {}
+
+        record Changed(
+                State from,
+                State to,
+                Reason reason,
+                @Nullable Throwable cause) implements Action {}
+
+        record Over(Exit exit) implements Action {}
+    }
+
+    /**
+     * How this singleton is run.
+     *
+     * @param graceNanos how long an ordered stop may take before the kill
+     * @param stopBudgetNanos the most that a stop may take when the key is lost
+     * @param marginNanos the part at the end of the lease that is never used
+     * @param halt whether a stuck child whose key is lost takes the JVM down
+     * @param restarts decides what follows when the child has ended by itself
+     * @param progressNanos how long a child may show no progress
+     * @param noProgress makes the failure of a child that was silent for that long; null if the child reports no progress
+     */
+    public record Policy(
+            long graceNanos,
+            long stopBudgetNanos,
+            long marginNanos,
+            boolean halt,
+            Restarts restarts,
+            long progressNanos,
+            @Nullable LongFunction<Throwable> noProgress) {
+        /** For a child that reports no progress. */
+        Policy(long graceNanos, long stopBudgetNanos, long marginNanos, boolean halt, Restarts restarts) {
+            this(graceNanos, stopBudgetNanos, marginNanos, halt, restarts, NEVER, null);
+        }
+    }
+
+    @FunctionalInterface
+    public interface Restarts {
+        /** The child has ended by itself, {@code ranFor} nanoseconds after its start. */
+        Next after(Exit exit, long ranFor, long now);
+
+        /** The child ran that long and was then asked to end. That is no failure, even if its stop failed. */
+        default void ran(long ranFor) {}
+    }
+
+    /** What follows when a child has ended by itself. */
+    sealed interface Next {
+        /** Starts the child again under the same term. */
+        record InPlace() implements Next {}
+
+        /** Gives the key up, and claims it again after the pause. */
+        record Later(long pauseNanos) implements Next {}
+
+        /** The same, but because the child keeps ending here: another node should try. */
+        record Aside(long pauseNanos) implements Next {}
+
+        /** Ends the singleton on this node. {@code loop} tells whether the child kept ending here. */
+        record Over(boolean loop) implements Next {}
+    }
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final Policy policy;
+    private final ProgressWatch silence;
+    private List<Action> out = List.of(); // a list of its own only during a decision: thousands of keys may wait
+
+    private State state = State.STANDBY;
+    private boolean claimed;
+    private long claimAt = Long.MIN_VALUE; // the first call claims
+    private long startedAt;
+
+    // Of the present hold, while there is one.
+    private boolean holding;
+    private boolean lost;
+    private long lostDeadBy;
+
+    // Of the present stop.
+    private StopReason stopReason = StopReason.SHUTDOWN;
+    private Reason stoppedFor = Reason.STOPPED;
+    private long killAt;
+    private boolean killed;
+    private boolean halted;
+    private boolean foundStuck;
+    private @Nullable Throwable failure; // the child's own, if the stop was begun for that
+    private boolean closing;
+    private long standAsideUntil = Long.MIN_VALUE;
+    private boolean standstill;
+    private long deferredUntil = Long.MIN_VALUE;
+
+    SingletonMachine(Policy policy) {
+        this.policy = policy;
+        this.silence = ProgressWatch.of(policy.progressNanos);
+    }
+
+    State state() {
+        return state;
+    }
+
+    /** The end of the time in which this node leaves the key to others; {@link Long#MIN_VALUE} if it does not. */
+    long asideUntil() {
+        return state == State.STANDBY && !claimed ? claimAt : Long.MIN_VALUE;
+    }
+
+    List<Action> on(Event event, long now, long deadBy) {
+        return on(event, now, deadBy, 0);
+    }
+
+    /** {@code stepped} is what steps of the wall clock have taken from {@code deadBy}. */
+    List<Action> on(Event event, long now, long deadBy, long stepped) {
+        out = new ArrayList<>();
+        long endBy = endBy(now, deadBy, stepped);
+        if (event instanceof Event.Granted) {
+            granted();
+        } else if (event instanceof Event.Startable) {
+            startable(now, deadBy);
+        } else if (event instanceof Event.Lost lostEvent) {
+            lose(now, endBy, reasonOf(lostEvent.why));
+        } else if (event instanceof Event.Started) {
+            started(now);
+        } else if (event instanceof Event.Ended ended) {
+            ended(ended.exit, now, deadBy);
+        } else if (event instanceof Event.Broken broken) {
+            broken(broken.why, now);
+        } else if (event instanceof Event.FoundStuck) {
+            foundStuck = true; // comes once, and may come long before the stop
+        } else if (event instanceof Event.NotAsked) {
+            killSoon(now);
+        } else if (event instanceof Event.Close close) {
+            close(close, now);
+        } else if (event instanceof Event.StepDown stepDown) {
+            stepDown(stepDown.until, now);
+        } else if (event instanceof Event.Standstill change) {
+            standstill(change.begins, now);
+        } else if (event instanceof Event.Deferral deferral) {
+            defer(deferral.until, now);
+        } else if (event instanceof Event.Progressed progressed) {
+            silence.broken(progressed.at);
+        }
+        watch(now, deadBy, endBy);
+        List<Action> actions = List.copyOf(out);
+        out = List.of();
+        return actions;
+    }
+
+    /** When the next {@link Event.Tick} is due, if no other event comes first. */
+    long wakeAt(long deadBy) {
+        return switch (state) {
+            case STANDBY -> standstill ? NEVER : Math.max(claimAt, deferredUntil);
+            case SETTLING -> deadBy;
+            case STARTING, RUNNING -> Math.min(stopAt(deadBy), silence.lookAt());
+            case STOPPING -> Math.min(lost ? NEVER : stopAt(deadBy), killed ? stuckAt() : killAt);
+            case STUCK -> !lost ? stopAt(deadBy) : policy.halt && !halted ? haltAt() : NEVER;
+            case CLOSED -> NEVER;
+        };
+    }
+
+    private void granted() {
+        if (holding) {
+            return; // against the rules of lock services, but what runs must keep its hold
+        }
+        holding = true;
+        lost = false;
+        if (state == State.STANDBY && claimed) {
+            become(State.SETTLING, Reason.GRANTED, null);
+        } else {
+            release(Reason.STOPPED); // the grant and a withdrawal crossed
+        }
+    }
+
+    private void startable(long now, long deadBy) {
+        if (state == State.SETTLING && !start(Reason.SETTLED, null, now, deadBy)) {
+            release(Reason.EXPIRED);
+            become(State.STANDBY, Reason.EXPIRED, null);
+        }
+    }
+
+    /** Starts the child, unless the hold leaves too little time to stop it. Nothing else starts a child. */
+    private boolean start(Reason reason, @Nullable Throwable cause, long now, long deadBy) {
+        if (!holding || lost || now >= stopAt(deadBy)) {
+            return false;
+        }
+        startedAt = now;
+        killed = false;
+        halted = false;
+        foundStuck = false;
+        failure = null;
+        silence.begin(now);
+        become(State.STARTING, reason, cause);
+        out.add(new Action.StartChild());
+        return true;
+    }
+
+    private void lose(long now, long endBy, Reason reason) {
+        if (!holding || lost) {
+            return;
+        }
+        lost = true;
+        lostDeadBy = endBy;
+        switch (state) {
+            case SETTLING -> {
+                release(reason);
+                become(State.STANDBY, reason, null);
+            }
+            case STARTING, RUNNING ->
+                stop(reason == Reason.CONFLICT ? StopReason.CONFLICT : StopReason.LOST, lossKillAt(now), reason, null);
+            case STOPPING -> hurry(lossKillAt(now));
+            case STUCK -> stuck(now);
+            case STANDBY, CLOSED -> {}
+        }
+    }
+
+    private void started(long now) {
+        if (state == State.STARTING) {
+            startedAt = now;
+            silence.broken(now);
+            become(State.RUNNING, Reason.STARTED, null);
+        }
+    }
+
+    /** Kills the child, and keeps its key until it says that it has ended. That may be never, but no copy is better than two. */
+    private void broken(Throwable why, long now) {
+        if (state == State.STARTING || state == State.RUNNING) {
+            failure = why;
+            stopReason = StopReason.SHUTDOWN;
+            killAt = now;
+            become(State.STOPPING, Reason.FAILED, why);
+        } else {
+            killSoon(now);
+        }
+    }
+
+    /** Kills a child that is being stopped, because more time would not help. */
+    private void killSoon(long now) {
+        if (state == State.STOPPING) {
+            killAt = Math.min(killAt, now);
+        }
+    }
+
+    private void ended(Exit exit, long now, long deadBy) {
+        if (!state.hasChild()) {
+            return;
+        }
+        boolean asked = state == State.STOPPING || state == State.STUCK;
+        boolean leaves = lost || closing || standstill || Math.max(standAsideUntil, deferredUntil) > now;
+        Throwable ownFailure = leaves ? null : failure;
+        Exit own = ownFailure == null ? exit : Exit.failed(ownFailure);
+        long ranFor = now - startedAt;
+        if (asked && ownFailure == null) {
+            policy.restarts.ran(ranFor);
+            leave(closing, standAsideUntil, Reason.STOPPED, own, now);
+        } else if (own.isFailure() && now >= stopAt(deadBy)) {
+            policy.restarts.ran(ranFor); // what took the hold may have taken the child: a loss, not a failure
+            leave(false, now, Reason.EXPIRED, own, now);
+        } else {
+            endedByItself(own, policy.restarts.after(own, ranFor, now), now, deadBy);
+        }
+    }
+
+    private void endedByItself(Exit exit, Next next, long now, long deadBy) {
+        Reason reason = reasonOf(exit);
+        if (next instanceof Next.InPlace) {
+            if (!start(reason, exit.cause().orElse(null), now, deadBy)) {
+                leave(false, now, Reason.EXPIRED, exit, now);
+            }
+        } else if (next instanceof Next.Later later) {
+            leave(false, plus(now, later.pauseNanos), reason, exit, now);
+        } else if (next instanceof Next.Aside aside) {
+            leave(false, plus(now, aside.pauseNanos), Reason.CRASH_LOOP, exit, now);
+        } else if (next instanceof Next.Over over) {
+            leave(true, now, over.loop ? Reason.CRASH_LOOP : reason, exit, now);
+        }
+    }
+
+    /** Gives up the key when there is no child. Keeps the place in the queue if the key is to be claimed again at once. */
+    private void leave(boolean forGood, long claimAgainAt, Reason reason, Exit exit, long now) {
+        Throwable cause = exit.cause().orElse(null);
+        if (forGood || standstill || Math.max(claimAgainAt, deferredUntil) > now) {
+            withdraw();
+        }
+        release(reason == Reason.STOPPED ? stoppedFor : reason);
+        if (forGood) {
+            become(State.CLOSED, reason, cause);
+            out.add(new Action.Over(exit));
+        } else {
+            become(State.STANDBY, reason, cause);
+            if (!claimed) {
+                claimAt = claimAgainAt;
+            }
+        }
+    }
+
+    private void close(Event.Close close, long now) {
+        closing = true;
+        switch (state) {
+            case STANDBY, SETTLING -> leave(true, now, Reason.CLOSED, Exit.stopped(), now);
+            case STARTING, RUNNING ->
+                stop(close.why, Math.min(plus(now, policy.graceNanos), close.killBy), Reason.CLOSED, null);
+            case STOPPING -> hurry(close.killBy);
+            case STUCK, CLOSED -> {}
+        }
+    }
+
+    private void hurry(long killBy) {
+        if (!killed && killBy < killAt) {
+            killAt = killBy;
+            out.add(new Action.StopChild(stopReason, killAt));
+        }
+    }
+
+    /** Leaves the key to others. Of several such times, and of waits before a restart, the latest end counts. */
+    private void stepDown(long until, long now) {
+        standAsideUntil = Math.max(standAsideUntil, until);
+        switch (state) {
+            case STANDBY -> {
+                long wanted = claimed ? standAsideUntil : Math.max(claimAt, standAsideUntil);
+                withdraw();
+                claimAt = wanted;
+            }
+            case SETTLING -> leave(false, standAsideUntil, Reason.STEPPED_DOWN, Exit.stopped(), now);
+            case STARTING, RUNNING -> stop(StopReason.YIELDED, plus(now, policy.graceNanos), Reason.STEPPED_DOWN, null);
+            case STOPPING, STUCK, CLOSED -> {}
+        }
+    }
+
+    private void standstill(boolean begins, long now) {
+        boolean changes = standstill != begins;
+        standstill = begins;
+        if (!changes || !begins) {
+            return; // the next look at what is due claims the key again
+        }
+        switch (state) {
+            case STANDBY -> withdrawForNow(now);
+            case SETTLING -> leave(false, now, Reason.STEPPED_DOWN, Exit.stopped(), now);
+            case STARTING, RUNNING -> stop(StopReason.YIELDED, plus(now, policy.graceNanos), Reason.STEPPED_DOWN, null);
+            case STOPPING, STUCK, CLOSED -> {}
+        }
+    }
+
+    private void defer(long until, long now) {
+        deferredUntil = until;
+        if (until > now && state == State.STANDBY) {
+            withdrawForNow(now);
+        } else if (until > now && state == State.SETTLING) {
+            leave(false, now, Reason.STEPPED_DOWN, Exit.stopped(), now);
+        }
+    }
+
+    private void stop(StopReason why, long at, Reason reason, @Nullable Throwable cause) {
+        stopReason = why;
+        killAt = at;
+        become(State.STOPPING, reason, cause);
+        out.add(new Action.StopChild(why, at));
+    }
+
+    /** Does what is due by now. */
+    private void watch(long now, long deadBy, long endBy) {
+        if (state == State.STANDBY && !standstill && now >= Math.max(claimAt, deferredUntil)) {
+            claim();
+        }
+        if (lost && state.hasChild() && endBy < lostDeadBy) {
+            tighten(now, endBy);
+        }
+        if (state == State.SETTLING ? now >= deadBy : now >= stopAt(deadBy)) {
+            lose(now, endBy, Reason.EXPIRED);
+        }
+        if ((state == State.STARTING || state == State.RUNNING) && silence.isTooLong(now)) {
+            failure = Objects.requireNonNull(policy.noProgress).apply(policy.progressNanos);
+            stop(StopReason.NO_PROGRESS, plus(now, policy.graceNanos), Reason.NO_PROGRESS, failure);
+        }
+        if (state == State.STOPPING && !killed && (foundStuck || now >= killAt)) {
+            killed = true;
+            killAt = now;
+            out.add(new Action.KillChild(stopReason));
+        }
+        if (state == State.STOPPING && killed && now >= stuckAt()) {
+            become(State.STUCK, Reason.IGNORED_KILL, null);
+            stuck(now);
+        }
+        if (state == State.STUCK && lost && policy.halt && !halted && now >= haltAt()) {
+            halted = true;
+            out.add(new Action.Halt(needsReprieve(now) ? new HaltReprieve(now, lostDeadBy, policy.marginNanos) : null));
+        }
+    }
+
+    /** Shortens the stop, because the computer was suspended after the loss and less of the lease is left. */
+    private void tighten(long now, long endBy) {
+        lostDeadBy = endBy;
+        if (state == State.STOPPING) {
+            hurry(lossKillAt(now));
+        }
+    }
+
+    /** A child that gets a reprieve is not blamed yet: the reprieve warns if it has to. */
+    private void stuck(long now) {
+        boolean halting = lost && policy.halt;
+        if (!halting || now < haltAt() || !needsReprieve(now)) {
+            out.add(new Action.Stuck(lost, halting));
+        }
+    }
+
+    /** Whether the kill has only just come, or the halt is so late that the process may not have run since the kill. */
+    private boolean needsReprieve(long now) {
+        return now < plus(killAt, HaltReprieve.OBEYS_NANOS)
+                || (lostDeadBy != NEVER && now >= plus(haltAt(), HaltReprieve.OBEYS_NANOS));
+    }
+
+    /**
+     * When a child whose key is lost must be dead. A step of the wall clock leaves it the time of one stop, within the lease as the
+     * boot clock counts it. It gets no more, because the step may be the only sign that a virtual machine was paused.
+     */
+    private long endBy(long now, long deadBy, long stepped) {
+        long afterOneStop = plus(now, plus(policy.stopBudgetNanos, policy.marginNanos));
+        return Math.max(deadBy, Math.min(plus(deadBy, stepped), afterOneStop));
+    }
+
+    /** When the JVM must halt. Without a lease that is at once, since nothing tells how much time there is. */
+    private long haltAt() {
+        return lostDeadBy == NEVER ? Long.MIN_VALUE : lostDeadBy - policy.marginNanos;
+    }
+
+    /** When a stop must begin, so that the child is dead in time. */
+    private long stopAt(long deadBy) {
+        return deadBy == NEVER ? NEVER : deadBy - policy.stopBudgetNanos - policy.marginNanos;
+    }
+
+    /** When to kill after a loss. The last fifth of the budget is left for the kill to take effect. */
+    private long lossKillAt(long now) {
+        long end = Math.min(plus(now, policy.stopBudgetNanos), lostDeadBy - policy.marginNanos);
+        return Math.min(plus(now, policy.graceNanos), end - policy.stopBudgetNanos / 5);
+    }
+
+    /** Only a halt must come before the lease ends. A report waits for the kill to take effect, also after a freeze. */
+    private long stuckAt() {
+        if (!lost || !policy.halt) {
+            return plus(killAt, KILL_WAIT_NANOS);
+        }
+        return Math.min(plus(killAt, policy.stopBudgetNanos / 5), plus(lostDeadBy, -policy.marginNanos));
+    }
+
+    private void claim() {
+        claimAt = NEVER;
+        claimed = true;
+        out.add(new Action.Claim());
+    }
+
+    private void withdraw() {
+        claimAt = NEVER;
+        if (claimed) {
+            claimed = false;
+            out.add(new Action.Withdraw());
+        }
+    }
+
+    /** Claims the key again as soon as nothing is against it. */
+    private void withdrawForNow(long now) {
+        if (claimed) {
+            withdraw();
+            claimAt = now;
+        }
+    }
+
+    private void release(Reason why) {
+        if (holding) {
+            holding = false;
+            out.add(new Action.Release(why));
+        }
+    }
+
+    /** Changes the state. Nothing else does. */
+    private void become(State next, Reason reason, @Nullable Throwable cause) {
+        State from = state;
+        assert next.hasChild() || next == State.SETTLING || !holding : "nothing runs, yet the key is held";
+        state = next;
+        stoppedFor = next == State.STOPPING ? reason : next.hasChild() ? stoppedFor : Reason.STOPPED;
+        out.add(new Action.Changed(from, next, reason, cause));
+    }
+
+    private static Reason reasonOf(Loss loss) {
+        return switch (loss) {
+            case DISCONNECTED -> Reason.DISCONNECTED;
+            case EXPIRED -> Reason.EXPIRED;
+            case CONFLICT -> Reason.CONFLICT;
+            case QUORUM -> Reason.QUORUM;
+            case REVOKED -> Reason.REVOKED;
+        };
+    }
+
+    private static Reason reasonOf(Exit exit) {
+        return switch (exit.kind()) {
+            case COMPLETED -> Reason.COMPLETED;
+            case FAILED -> Reason.FAILED;
+            case NOT_STARTED -> Reason.START_FAILED;
+            case STOPPED -> Reason.STOPPED;
+        };
+    }
+}

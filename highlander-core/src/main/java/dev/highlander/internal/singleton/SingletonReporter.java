@@ -1,0 +1,200 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Singleton;
+import dev.highlander.SingletonListener;
+import dev.highlander.State;
+import dev.highlander.Transition;
+import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Listeners;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Tells what becomes of a singleton, in the log and to listeners, on a thread that may be held up by either. */
+final class SingletonReporter {
+    /** A wait that is over sooner is not worth a line. */
+    private static final long BRIEF_NANOS = 300_000_000L;
+
+    /** How often a standby looks whether the lock service is ready, which costs nothing. */
+    private static final long LOOK_AGAIN_NANOS = 1_000_000_000L;
+
+    /** How often a standby asks the lock service for a holder that it does not know yet. */
+    private static final long ASK_AGAIN_NANOS = 10_000_000_000L;
+
+    /** With more singletons, a line for each standby would bury all others, and each line costs a query. */
+    private static final int MOST_STANDBYS_TOLD = 100;
+
+    private final Key key;
+    private final String child;
+    private final Locks locks;
+    private final String node;
+    private final NodeRuntime control;
+    private final System.Logger log;
+    private final Agenda events;
+    private final Listeners<Transition> listeners = new Listeners<>();
+
+    /** Counts changes, on the thread of listeners. What was to be said of an earlier state is then dropped. */
+    private long changes;
+
+    SingletonReporter(Key key, String child, Locks locks, NodeRuntime control, Agenda events) {
+        this.key = key;
+        this.child = child;
+        this.locks = locks;
+        this.node = locks.node().name();
+        this.control = control;
+        this.log = control.log();
+        this.events = events;
+    }
+
+    boolean isCurrent() {
+        return events.isCurrent();
+    }
+
+    /** On the thread of listeners, after what they are still to be told. */
+    void execute(Runnable work) {
+        events.execute(work);
+    }
+
+    Subscription listen(SingletonListener listener) {
+        return listeners.listen(listener::changed);
+    }
+
+    void opened(ChildSpec spec, Singleton singleton, List<SingletonListener> fromTheBeginning) {
+        Listeners<Singleton> told = new Listeners<>();
+        for (SingletonListener one : fromTheBeginning) {
+            told.listen(one::opened);
+            listen(one);
+        }
+        events.execute(() -> {
+            log.log(Level.DEBUG, "{0}: claiming the key on {1}, for {2}", key, node, spec);
+            told.tell(singleton);
+            standBy(0);
+        });
+    }
+
+    /** {@code wait} is how long this node settles or stands aside from now on, if it does. */
+    void changed(SingletonMachine.Action.Changed change, OptionalLong token, Optional<Duration> wait) {
+        Transition transition = new Transition(
+                key,
+                child,
+                node,
+                change.from(),
+                change.to(),
+                change.reason(),
+                token,
+                locks.time().instant(),
+                Optional.ofNullable(change.cause()));
+        events.execute(() -> tell(transition, wait));
+    }
+
+    /** {@code cause} is empty, or tells what has cost the key or the child's time. */
+    void stuck(boolean lost, boolean halting, String cause) {
+        String then = !lost
+                ? "This node keeps the key, so no other node runs it before the child or this process ends."
+                : halting
+                        ? "The key is lost, so this JVM halts before another node may start it, unless the child ends first."
+                        : "The key is lost, so another node may start it meanwhile.";
+        error(
+                "the child " + child + " ignored its kill. " + then + cause
+                        + " Make it end when interrupted, or close what it waits for in a Term.onStop hook.",
+                null);
+    }
+
+    void broken(SingletonMachine.Action action, Throwable cause) {
+        error("could not carry out " + action + ". Highlander goes on without it; please report this.", cause);
+    }
+
+    void locksClosed(IllegalStateException why) {
+        error(
+                "over on this node, because the key can't be claimed: " + why.getMessage()
+                        + " Close singletons before their locks.",
+                null);
+    }
+
+    private void error(String what, @Nullable Throwable cause) {
+        events.execute(() -> log.log(Level.ERROR, key + ": " + what, cause));
+    }
+
+    /** Listeners hear of it even if the log can't be written, as for an exception whose own message throws. */
+    private void tell(Transition transition, Optional<Duration> wait) {
+        changes++;
+        try {
+            log.log(
+                    Level.DEBUG,
+                    "{0} -> {1}, {2}: {3} on {4}",
+                    transition.from(),
+                    transition.to(),
+                    transition.reason(),
+                    key,
+                    node);
+            LogLines.changed(transition, wait)
+                    .ifPresent(line -> log.log(line.level(), key + ": " + line.text(), line.cause()));
+            if (transition.to() == State.SETTLING) {
+                wait.ifPresent(settle -> later(BRIEF_NANOS, () -> say(LogLines.settling(settle))));
+            } else if (transition.to() == State.STANDBY) {
+                standBy(wait.map(Duration::toNanos).orElse(0L));
+            }
+        } finally {
+            listeners.tell(transition);
+        }
+    }
+
+    private void say(String what) {
+        log.log(Level.INFO, key + ": " + what);
+    }
+
+    /** Does {@code work} after that time, unless the state has changed by then. */
+    private void later(long nanos, Runnable work) {
+        long present = changes;
+        events.at(Time.plus(locks.time().nanos(), nanos), () -> {
+            if (changes == present) {
+                work.run();
+            }
+        });
+    }
+
+    /** Says behind whom this node stands by, once that is known. */
+    private void standBy(long asideNanos) {
+        if (log.isLoggable(Level.INFO)) {
+            later(Time.plus(asideNanos, BRIEF_NANOS), () -> askForHolder(false));
+        }
+    }
+
+    /** {@code again} tells whether this node's own name was the last answer. */
+    private void askForHolder(boolean again) {
+        if (control.size() > MOST_STANDBYS_TOLD) {
+            return;
+        }
+        if (locks.condition().phase() != Phase.READY) {
+            later(LOOK_AGAIN_NANOS, () -> askForHolder(false)); // The lock service tells what is wrong.
+            return;
+        }
+        long asked = changes;
+        var unused = locks.holder(key)
+                .whenComplete((holder, unreachable) -> events.execute(() -> {
+                    if (changes == asked) {
+                        heard(holder == null ? Optional.empty() : holder, again);
+                    }
+                }));
+    }
+
+    private void heard(Optional<Holder> holder, boolean again) {
+        if (holder.isEmpty()) {
+            later(ASK_AGAIN_NANOS, () -> askForHolder(false));
+        } else if (!again && holder.get().node().equals(node)) {
+            later(BRIEF_NANOS, () -> askForHolder(true)); // The key may just have been granted to this node.
+        } else {
+            say(LogLines.standingBy(holder.get(), node));
+        }
+    }
+}

@@ -1,0 +1,632 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Reason;
+import dev.highlander.Singleton;
+import dev.highlander.SingletonListener;
+import dev.highlander.Standstill;
+import dev.highlander.State;
+import dev.highlander.Term;
+import dev.highlander.internal.hint.LocalSingleton;
+import dev.highlander.internal.hint.MoveMessage;
+import dev.highlander.internal.hint.Placement;
+import dev.highlander.internal.hint.PlacementMachine;
+import dev.highlander.internal.hint.PlacementRunner;
+import dev.highlander.internal.hint.ReportedLocation;
+import dev.highlander.internal.singleton.SingletonMachine.Action;
+import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.lock.Claim;
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Loss;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.ChildInfo;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link SingletonMachine}: tells it what happens, and carries out its actions.
+ *
+ * <p>Everything here but the getters runs on the decisions thread of {@link NodeRuntime} and returns at once. What might block, such as
+ * a child, runs on other threads.
+ *
+ * <p>The supervisor of a wrapped child sees this as a {@link Child}.
+ */
+public final class SingletonRunner implements Child, LocalSingleton {
+    /** Those with a child here, unless a test turns their clock: it sees to their threads itself. */
+    private static final Set<SingletonRunner> WITH_CHILD = ConcurrentHashMap.newKeySet();
+
+    private final Key key;
+    private final ChildSpec spec;
+    private final Locks locks;
+    private final NodeRuntime control;
+    private final SingletonMachine machine;
+    private final JvmHalt halt;
+    private final @Nullable URI address;
+    private final Placement placement;
+    private final PlacementRunner placements;
+    private final SingletonReporter journal;
+    private final Agenda decisions;
+    private final ChildExecutor errands;
+    private final CompletableFuture<Exit> closed = new CompletableFuture<>();
+    private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
+
+    private @Nullable Claim claim;
+    private volatile Tenure tenure = new Tenure();
+    private LeaseDisturbances disturbances = new LeaseDisturbances();
+    private Agenda.@Nullable Timer timer;
+    private long wakeAt = Long.MAX_VALUE;
+    private final Runnable wake; // made beforehand, since there may be no memory for it later
+    private boolean closing;
+    /** Whether the child is being stopped so that any other node gets the key. */
+    private boolean gives;
+
+    private long toldProgressOf = Long.MIN_VALUE;
+    private volatile State state = State.STANDBY;
+    private volatile long asideUntil = Long.MIN_VALUE;
+    private volatile long makesWayUntil = Long.MIN_VALUE;
+    private volatile boolean opened;
+    private volatile @Nullable ChildUnderTerm child;
+
+    public SingletonRunner(
+            Key key,
+            ChildSpec spec,
+            Locks locks,
+            SingletonMachine.Policy policy,
+            NodeRuntime control,
+            NodeRuntime.Threads threads,
+            JvmHalt halt,
+            @Nullable URI address,
+            Placement placement) {
+        this.key = key;
+        this.spec = spec;
+        this.locks = locks;
+        this.control = control;
+        this.machine = new SingletonMachine(policy);
+        this.halt = halt;
+        this.address = address;
+        this.placement = placement;
+        this.placements = threads.placements();
+        this.decisions = threads.decisions();
+        this.errands = threads.errands();
+        this.wake = () -> handle(new Event.Tick());
+        this.journal = new SingletonReporter(key, spec.id(), locks, control, threads.events());
+    }
+
+    public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners) {
+        journal.opened(spec, asUsersSeeIt, listeners);
+        opened = true;
+        int betterRanks = placement.rank(locks.node().name());
+        if (betterRanks > 0) {
+            decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS)); // they may be starting, too
+        }
+        standstillsChanged();
+    }
+
+    @Override
+    public void standstillsChanged() {
+        if (opened) { // otherwise open() calls this later
+            decisions.execute(() -> {
+                handle(new Event.Standstill(mayNotRun()));
+                placements.lookSoon(); // others must not name a node that may not have the key
+            });
+        }
+    }
+
+    private boolean mayNotRun() {
+        return !placement.isCandidate() || standstill().isPresent();
+    }
+
+    @Override
+    public void defer(long nanos) {
+        handle(new Event.Deferral(Time.plus(locks.time().nanos(), nanos)));
+    }
+
+    @Override
+    public void stop(StopReason why, long killBy) {
+        tell(new Event.Close(why, killBy));
+    }
+
+    @Override
+    public void kill(StopReason why) {
+        stop(why, 0);
+    }
+
+    @Override
+    public void stepDown(long nanos) {
+        decisions.execute(() -> handle(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
+    }
+
+    @Override
+    public void makeWay(long nanos) {
+        makesWayUntil = Time.plus(locks.time().nanos(), nanos);
+        decisions.execute(() -> {
+            defer(nanos);
+            if (nanos > 0) {
+                handle(new Event.StepDown(locks.time().nanos()));
+            }
+        });
+    }
+
+    private boolean makesWay() {
+        return locks.time().nanos() < makesWayUntil;
+    }
+
+    void tick() {
+        tell(new Event.Tick());
+    }
+
+    @Override
+    public Key key() {
+        return key;
+    }
+
+    Locks locks() {
+        return locks;
+    }
+
+    @Override
+    public Placement placement() {
+        return placement;
+    }
+
+    ChildSpec spec() {
+        return spec;
+    }
+
+    @Override
+    public State state() {
+        return state;
+    }
+
+    /** What runs here: the spec is listed on a standby, too, and not alive. */
+    @Override
+    public List<ChildInfo> children() {
+        return List.of(new ChildInfo(spec.id(), spec.type(), state.hasChild()));
+    }
+
+    Optional<Duration> settling() {
+        Hold hold = tenure.hold;
+        return state == State.SETTLING && hold != null ? Optional.of(until(hold.startNotBefore())) : Optional.empty();
+    }
+
+    Optional<Duration> standingAside() {
+        long end = asideUntil;
+        return end <= locks.time().nanos() ? Optional.empty() : Optional.of(until(end));
+    }
+
+    Optional<Standstill> standstill() {
+        return control.standstills().of(key);
+    }
+
+    private Duration until(long end) {
+        return Duration.ofNanos(Math.max(0, end - locks.time().nanos()));
+    }
+
+    @Override
+    public void report(Runnable logging) {
+        journal.execute(logging);
+    }
+
+    SingletonReporter journal() {
+        return journal;
+    }
+
+    @Override
+    public CompletableFuture<Exit> ended() {
+        return closed;
+    }
+
+    @Override
+    public CompletableFuture<Void> stuck() {
+        return stuckAtClose;
+    }
+
+    Optional<Term> term() {
+        ChildUnderTerm present = child;
+        return present == null ? Optional.empty() : Optional.of(present.term());
+    }
+
+    /** The object that was started, while it works under a key that is certainly held. */
+    @Override
+    public Optional<Object> startedService() {
+        ChildUnderTerm present = child;
+        return present != null && state == State.RUNNING && present.term().isHeld()
+                ? present.startedService()
+                : Optional.empty();
+    }
+
+    @Override
+    public @Nullable ReportedLocation location() {
+        State present = state;
+        if (present == State.STANDBY || present == State.CLOSED) {
+            return null;
+        }
+        Optional<HeldTerm> term = Optional.ofNullable(child).map(ChildUnderTerm::term);
+        return ReportedLocation.at(
+                key.normal(),
+                locks.node().name(),
+                present == State.RUNNING,
+                term.flatMap(HeldTerm::address).or(() -> Optional.ofNullable(address)),
+                term.map(each -> OptionalLong.of(each.token())).orElse(OptionalLong.empty()),
+                term.map(HeldTerm::since));
+    }
+
+    @Override
+    public MoveMessage.@Nullable Share share() {
+        return switch (state) {
+            case SETTLING, STARTING, RUNNING, STUCK -> MoveMessage.Share.HAS;
+            case STANDBY ->
+                standingAside().isPresent() || makesWay() || mayNotRun()
+                        ? MoveMessage.Share.LEAVES
+                        : MoveMessage.Share.WAITS;
+            case STOPPING -> MoveMessage.Share.LEAVES;
+            case CLOSED -> null;
+        };
+    }
+
+    @Override
+    public PlacementMachine.Stage stage() {
+        return switch (state) {
+            case SETTLING -> PlacementMachine.Stage.SETTLES;
+            case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
+            case STARTING, RUNNING, STUCK -> PlacementMachine.Stage.RUNS;
+            case STANDBY, CLOSED ->
+                share() == MoveMessage.Share.WAITS ? PlacementMachine.Stage.WAITS : PlacementMachine.Stage.LEAVES;
+        };
+    }
+
+    public static Optional<Term> termOf(Thread thread) {
+        for (SingletonRunner each : WITH_CHILD) {
+            ChildUnderTerm present = each.child;
+            if (present != null && present.owns(thread)) {
+                return Optional.of(present.term());
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean owns(Thread thread) {
+        ChildUnderTerm present = child;
+        return decisions.isCurrent()
+                || errands.isCurrent()
+                || journal.isCurrent()
+                || (present != null && present.owns(thread));
+    }
+
+    @Override
+    public boolean isPrompt() {
+        return true;
+    }
+
+    private void tell(Event event) {
+        decisions.execute(() -> handle(event));
+    }
+
+    private void handle(Event event) {
+        try {
+            ChildUnderTerm present = child;
+            long progressedAt =
+                    present == null ? Long.MIN_VALUE : present.term().progressedAt();
+            if (progressedAt > toldProgressOf) {
+                toldProgressOf = progressedAt;
+                decide(new Event.Progressed(progressedAt));
+            }
+            decide(event);
+            closing |= event instanceof Event.Close;
+            if (closing && machine.state() == State.STUCK) {
+                stuckAtClose.complete(null);
+            }
+        } finally {
+            watch();
+        }
+    }
+
+    /** Sets the timer for the next deadline, even after a failure: an unwatched child could outlive its lease. */
+    private void watch() {
+        Agenda.Timer before = timer;
+        wakeAt = machine.wakeAt(deadBy());
+        timer = wakeAt == Long.MAX_VALUE ? null : decisions.at(wakeAt, wake);
+        if (before != null) {
+            before.cancel();
+        }
+    }
+
+    private void decide(Event event) {
+        Time time = locks.time();
+        long leap;
+        long deadBy;
+        long steps;
+        do { // all three must have seen the same leaps
+            leap = time.leap();
+            deadBy = deadBy();
+            steps = time.steps();
+        } while (leap != time.leap());
+        long now = time.nanos();
+        disturbances.look(deadBy, leap, steps, Time.plus(now, -wakeAt));
+        wakeAt = Long.MAX_VALUE;
+        List<Action> actions = machine.on(event, now, deadBy, disturbances.stepped());
+        if (machine.state() != State.STOPPING && machine.state() != State.STUCK) {
+            disturbances.outlasted();
+        }
+        asideUntil = machine.asideUntil();
+        for (Action action : actions) {
+            try {
+                perform(action);
+            } catch (Throwable t) {
+                journal.broken(action, t); // the rest must be done all the same
+            }
+        }
+    }
+
+    private long deadBy() {
+        Hold hold = tenure.hold;
+        return hold == null ? Long.MAX_VALUE : hold.deadBy();
+    }
+
+    private void perform(Action action) {
+        if (action instanceof Action.Claim) {
+            claim();
+        } else if (action instanceof Action.Withdraw) {
+            withdraw();
+        } else if (action instanceof Action.StartChild) {
+            startChild();
+        } else if (action instanceof Action.StopChild stop) {
+            if (stop.why() == StopReason.LOST || stop.why() == StopReason.CONFLICT) {
+                endTerm();
+            }
+            withChild(present -> present.stop(stop.why(), stop.killAt()));
+        } else if (action instanceof Action.KillChild kill) {
+            withChild(present -> present.kill(kill.why()));
+        } else if (action instanceof Action.Stuck stuck) {
+            stuck(stuck.lost(), stuck.halting());
+        } else if (action instanceof Action.Halt halting) {
+            halt(halting.reprieve());
+        } else if (action instanceof Action.Release release) {
+            endTerm(); // code that still has the term must not trust it
+            tenure.release(release.why().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        } else if (action instanceof Action.Changed changed) {
+            changed(changed);
+        } else if (action instanceof Action.Over over) {
+            OpenSingletons.forget(new OpenSingleton(this)); // before anybody hears of it
+            closed.complete(over.exit());
+            control.leave(this);
+        }
+    }
+
+    /** Does nothing without a child. Then its start has failed, and the machine is about to hear of that. */
+    private void withChild(Consumer<ChildUnderTerm> errand) {
+        ChildUnderTerm present = child;
+        if (present != null) {
+            errands.execute(() -> errand.accept(present));
+        }
+    }
+
+    private void endTerm() {
+        ChildUnderTerm present = child;
+        if (present != null) {
+            present.term().end();
+        }
+    }
+
+    private void startChild() {
+        ChildUnderTerm next;
+        try {
+            ChildUnderTerm before = child;
+            HeldTerm term = before != null
+                    ? before.term().again()
+                    : new HeldTerm(
+                            Objects.requireNonNull(tenure.hold), locks.node().name(), locks.time(), control.notHeld());
+            term.whenPublished(() -> control.locations().changed(this));
+            next = new ChildUnderTerm(spec, term, locks.time(), decisions, errands, this::tell);
+        } catch (Throwable t) {
+            tell(new Event.Ended(Exit.notStarted(t)));
+            return;
+        }
+        child = next;
+        if (locks.time() == Time.system()) {
+            WITH_CHILD.add(this);
+        }
+        errands.execute(next::begin);
+    }
+
+    /** Tells the machine what a child says, unless it is an earlier child. */
+    private void tell(ChildUnderTerm about, Event event) {
+        decisions.execute(() -> {
+            if (child == about) {
+                handle(event);
+            }
+        });
+    }
+
+    private void claim() {
+        Tenure next = new Tenure();
+        tenure = next;
+        try {
+            claim = locks.claim(key, next);
+        } catch (IllegalStateException e) {
+            journal.locksClosed(e);
+            stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+        }
+    }
+
+    /** Leaves the queue. There is no claim if the locks were closed before it. */
+    private void withdraw() {
+        Claim present = claim;
+        claim = null;
+        tenure.withdraw();
+        if (present != null) {
+            present.withdraw();
+        }
+    }
+
+    private void halt(@Nullable HaltReprieve reprieve) {
+        ChildUnderTerm killed = child;
+        if (reprieve != null && killed != null) {
+            haltLater(killed, reprieve);
+        } else if (killed == null || !killed.hasEnded()) {
+            halt.now();
+        }
+    }
+
+    private void haltLater(ChildUnderTerm killed, HaltReprieve reprieve) {
+        decisions.at(Time.plus(locks.time().nanos(), HaltReprieve.SLICE_NANOS), () -> {
+            if (killed.hasEnded()) {
+                return;
+            }
+            HaltReprieve.Verdict verdict = reprieve.look(locks.time().nanos(), killed.killedAt());
+            if (verdict == HaltReprieve.Verdict.HALT) {
+                halt.now();
+                return;
+            }
+            haltLater(killed, reprieve); // first, because the warning may fail
+            if (verdict == HaltReprieve.Verdict.WARN) {
+                stuck(true, true);
+            }
+        });
+    }
+
+    private void stuck(boolean lost, boolean halting) {
+        String cause = lost ? LogLines.disturbed(disturbances) : "";
+        journal.stuck(lost, halting, cause);
+        if (halting) {
+            halt.prepare("the child " + spec.id() + " of singleton " + key
+                    + " still runs while its key is lost, and must not meet its successor." + cause);
+        }
+    }
+
+    private void changed(Action.Changed changed) {
+        OptionalLong token = token(changed.to());
+        if (!changed.to().hasChild()) {
+            endTerm();
+            child = null;
+            WITH_CHILD.remove(this);
+        }
+        synchronized (closed) {
+            state = changed.to();
+            closed.notifyAll();
+        }
+        control.locations().changed(this);
+        gives = changed.to() == State.STOPPING
+                && !makesWay()
+                && (changed.reason() == Reason.CLOSED || changed.reason() == Reason.STEPPED_DOWN);
+        if (gives) {
+            placements.lookNext();
+        } else {
+            placements.lookSoon();
+        }
+        journal.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());
+    }
+
+    private OptionalLong token(State next) {
+        ChildUnderTerm present = child;
+        if (present != null) {
+            return OptionalLong.of(present.term().token());
+        }
+        Hold hold = tenure.hold;
+        return next == State.STARTING && hold != null ? OptionalLong.of(hold.token()) : OptionalLong.empty();
+    }
+
+    /** Waits until {@link #state()} is what is wanted; false when {@code nanos} are over by the real clock. */
+    boolean await(Predicate<State> wanted, long nanos) throws InterruptedException {
+        long end = Time.plus(Time.system().nanos(), nanos);
+        synchronized (closed) {
+            while (!wanted.test(state)) {
+                long left = end - Time.system().nanos();
+                if (left <= 0) {
+                    return false;
+                }
+                closed.wait(left / 1_000_000, (int) (left % 1_000_000));
+            }
+            return true;
+        }
+    }
+
+    /** One place in the queue, and the hold that comes of it. What an earlier tenure hears is ignored. */
+    private final class Tenure implements Claimant {
+        private volatile @Nullable Hold hold;
+        /** A hold that the decisions thread has not seen yet. */
+        private volatile @Nullable Hold incoming;
+
+        private volatile boolean withdrawn;
+
+        @Override
+        public void granted(Hold granted) {
+            incoming = granted;
+            decisions.execute(() -> {
+                incoming = null;
+                if (!withdrawn && hold == null) {
+                    hold = granted;
+                    disturbances = new LeaseDisturbances();
+                    handle(new Event.Granted());
+                } else {
+                    granted.release();
+                }
+            });
+            if (withdrawn) {
+                granted.release(); // the agenda may be closed, and never run the task above
+            }
+        }
+
+        @Override
+        public void startable(Hold startable) {
+            tell(startable, new Event.Startable());
+        }
+
+        @Override
+        public void lost(Hold lostHold, Loss why) {
+            tell(lostHold, new Event.Lost(why));
+        }
+
+        @Override
+        public boolean diesWithProcess() {
+            return spec.start().diesWithProcess();
+        }
+
+        private void tell(Hold about, Event event) {
+            decisions.execute(() -> {
+                if (tenure == this && hold == about) {
+                    if (event instanceof Event.Lost) {
+                        endTerm(); // in an orderly stop, too
+                    }
+                    handle(event);
+                }
+            });
+        }
+
+        /** Releases a hold that is on its way. It has to be first: who waits for the end may close the locks next. */
+        void withdraw() {
+            withdrawn = true;
+            Hold late = incoming;
+            if (late != null) {
+                late.release();
+            }
+        }
+
+        void release(String ending) {
+            Hold present = hold;
+            hold = null;
+            if (present != null) {
+                present.release(ending);
+            }
+        }
+    }
+}

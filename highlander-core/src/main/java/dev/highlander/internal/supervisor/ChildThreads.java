@@ -1,0 +1,113 @@
+package dev.highlander.internal.supervisor;
+
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.time.Instant;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A clock whose forks are the threads of one child. The child's factory makes them. Without a factory, they are daemon
+ * threads with the child's context class loader. Agendas run none of its code, so they come from the other clock.
+ */
+public final class ChildThreads implements Time {
+    private final Time time;
+    private final @Nullable ThreadFactory factory;
+    private final @Nullable ClassLoader loader;
+
+    private ChildThreads(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) {
+        this.time = time;
+        this.factory = factory;
+        this.loader = loader;
+    }
+
+    /** A child without a factory of its own has that of the tree it is in. */
+    public static Time of(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) {
+        if (time instanceof ChildThreads above) {
+            return new ChildThreads(above.time, factory != null ? factory : above.factory, loader);
+        }
+        return new ChildThreads(time, factory, loader);
+    }
+
+    /** Whether the threads are real. The clock of a test runs the threads of its children itself. */
+    public static boolean areSystems(Time time) {
+        return (time instanceof ChildThreads threads ? threads.time : time) == Time.system();
+    }
+
+    /** Platform daemon threads: a child is stopped by its supervisor, and is no reason to keep a process alive. */
+    public static ThreadFactory named(String name) {
+        return work -> Daemons.thread(name, work);
+    }
+
+    /** The factory of the child that is started by {@code time}, or else {@link #named} and with its class loader. */
+    public static ThreadFactory of(Time time, String name) {
+        if (!(time instanceof ChildThreads threads)) {
+            return named(name);
+        }
+        if (threads.factory != null) {
+            return threads.factory;
+        }
+        return work -> Daemons.thread(name, threads.loader, work);
+    }
+
+    /**
+     * A thread that does {@code work} once it is started. If the factory has started it, it does nothing, because
+     * nobody could wait for that child or stop it.
+     */
+    static Thread make(ThreadFactory factory, Runnable work) {
+        AtomicBoolean ours = new AtomicBoolean();
+        Thread made = factory.newThread(() -> {
+            if (ours.get()) {
+                work.run();
+            }
+        });
+        if (made == null) {
+            throw new IllegalStateException(
+                    "The thread factory returned null, so the child has no thread to run on. Give one that makes threads.");
+        }
+        if (made.getState() != Thread.State.NEW) {
+            throw new IllegalStateException("The thread factory has started the thread " + made.getName()
+                    + " itself, so the child can't be looked after on it. Give one that leaves the start to its caller, such as"
+                    + " Thread.ofVirtual().factory().");
+        }
+        ours.set(true);
+        return made;
+    }
+
+    @Override
+    public Fork fork(String name, Runnable work) {
+        if (factory == null) {
+            return time.fork(name, () -> Daemons.runWith(loader, work));
+        }
+        Thread thread = make(factory, work);
+        thread.start();
+        return thread::interrupt;
+    }
+
+    @Override
+    public long nanos() {
+        return time.nanos();
+    }
+
+    @Override
+    public long leap() {
+        return time.leap();
+    }
+
+    @Override
+    public long steps() {
+        return time.steps();
+    }
+
+    @Override
+    public Instant instant() {
+        return time.instant();
+    }
+
+    @Override
+    public Agenda agenda(String name) {
+        return time.agenda(name);
+    }
+}

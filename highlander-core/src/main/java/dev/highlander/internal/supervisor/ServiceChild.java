@@ -1,0 +1,127 @@
+package dev.highlander.internal.supervisor;
+
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.ChildRun;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Service;
+import dev.highlander.supervisor.StopReason;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service that was started.
+ *
+ * @param <S> what was started
+ */
+public final class ServiceChild<S> implements Child {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
+
+    private final String id;
+    private final Service<S> service;
+    private final S started;
+    private final ThreadFactory threads;
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private final CompletableFuture<Exit> ended = new CompletableFuture<>();
+    private volatile @Nullable Consumer<@Nullable Throwable> whenDying;
+    private @Nullable Thread stopper;
+    private volatile boolean killed;
+
+    private ServiceChild(String id, Service<S> service, S started, ThreadFactory threads) {
+        this.threads = threads;
+        this.id = id;
+        this.service = service;
+        this.started = started;
+    }
+
+    static <S> Child start(String id, Service<S> service, ThreadFactory threads) throws Exception {
+        ServiceChild<S> child = new ServiceChild<>(id, service, service.start(), threads);
+        ChildRun.announce(child);
+        try {
+            service.ended(child.started).whenComplete((ok, died) -> child.died(died));
+        } catch (Throwable t) {
+            child.died(t); // it was started, so it has to be stopped; a start that failed would have left nothing
+        }
+        return child;
+    }
+
+    /**
+     * The service has died by itself. It still has to be stopped before the child counts as ended, since it may have
+     * left something open.
+     */
+    private void died(@Nullable Throwable cause) {
+        boolean asked;
+        synchronized (this) {
+            asked = stopper != null;
+            stop(StopReason.SHUTDOWN, cause == null ? Exit.completed() : Exit.failed(cause));
+        }
+        Consumer<@Nullable Throwable> watch = whenDying;
+        if (!asked && watch != null) {
+            watch.accept(cause);
+        }
+    }
+
+    /** Calls {@code watch} with the cause if the service dies by itself, because its stop then needs a deadline. */
+    public void whenDying(Consumer<@Nullable Throwable> watch) {
+        whenDying = watch;
+    }
+
+    @Override
+    public CompletionStage<Exit> ended() {
+        return ended.minimalCompletionStage(); // so that nobody else can complete it
+    }
+
+    @Override
+    public void stop(StopReason why, long killBy) {
+        stop(why, Exit.stopped());
+    }
+
+    private synchronized void stop(StopReason why, Exit exit) {
+        if (stopper == null) {
+            Thread made = ChildThreads.make(threads, () -> {
+                Thread.currentThread().setContextClassLoader(loader); // else that of whoever found it dead
+                try {
+                    service.stop(started, why);
+                    ended.complete(exit);
+                } catch (Throwable t) {
+                    exit.cause().ifPresent(cause -> cause.addSuppressed(t));
+                    if (!killed) {
+                        ended.complete(exit.isFailure() ? exit : exit.because(t));
+                    } else { // it was interrupted half-way: nobody has seen it dead
+                        LOG.log(Level.ERROR, "The stop of service " + id + " failed when it was killed.", t);
+                    }
+                }
+            });
+            made.start(); // or there is no thread to be had, and the kill tries again
+            stopper = made;
+        }
+    }
+
+    @Override
+    public synchronized void kill(StopReason why) {
+        stop(why, Exit.stopped());
+        killed = true;
+        if (stopper != null) {
+            stopper.interrupt();
+        }
+    }
+
+    @Override
+    public Optional<Object> startedService() {
+        return Optional.ofNullable(started);
+    }
+
+    @Override
+    public synchronized boolean owns(Thread other) {
+        return other == stopper;
+    }
+
+    @Override
+    public boolean isPrompt() {
+        return true;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.highlander.internal.supervisor;
+
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.Service;
+import dev.highlander.supervisor.Start;
+import dev.highlander.time.Time;
+
+/**
+ * A recipe for services.
+ *
+ * @param <S> what is started
+ */
+public record ServiceStart<S>(String id, Service<S> service) implements Start {
+    @Override
+    public Child start() throws Exception {
+        return ServiceChild.start(id, service, ChildThreads.named(id + "-stop"));
+    }
+
+    @Override
+    public Child start(Time time) throws Exception {
+        return ServiceChild.start(id, service, ChildThreads.of(time, id + "-stop"));
+    }
+
+    @Override
+    public boolean diesWithProcess() {
+        return true;
+    }
+}

@@ -1,0 +1,75 @@
+package dev.highlander.internal.supervisor;
+
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.ChildRun;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
+import dev.highlander.supervisor.Task;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
+
+/** Runs a task on a thread of its own, and interrupts that thread to stop it. */
+final class TaskChild implements Child {
+    private final CompletableFuture<Exit> ended = new CompletableFuture<>();
+    private final Thread thread;
+    private volatile boolean asked;
+
+    private TaskChild(Task task, ThreadFactory threads) {
+        thread = ChildThreads.make(threads, () -> ended.complete(outcome(task)));
+    }
+
+    static Child start(Task task, ThreadFactory threads) {
+        TaskChild child = new TaskChild(task, threads);
+        ChildRun.announce(child);
+        try {
+            child.thread.start();
+        } catch (Throwable t) { // no thread to be had, so nothing of the child runs
+            child.ended.complete(Exit.notStarted(t));
+            throw t;
+        }
+        return child;
+    }
+
+    private Exit outcome(Task task) {
+        try {
+            task.run();
+            return asked ? Exit.stopped() : Exit.completed();
+        } catch (Throwable t) {
+            if (!asked) {
+                return Exit.failed(t);
+            }
+            return t instanceof InterruptedException
+                    ? Exit.stopped()
+                    : Exit.stopped().because(t);
+        }
+    }
+
+    @Override
+    public CompletionStage<Exit> ended() {
+        return ended.minimalCompletionStage(); // so that nobody else can complete it
+    }
+
+    @Override
+    public void stop(StopReason why, long killBy) {
+        kill(why);
+    }
+
+    /** A thread can't be killed. It is interrupted once more, in case the task swallowed the first interrupt. */
+    @Override
+    public void kill(StopReason why) {
+        asked = true;
+        thread.interrupt();
+        JvmExit.ifCalledBy(thread, () -> ended.completeAsync(Exit::stopped));
+    }
+
+    @Override
+    public boolean owns(Thread other) {
+        return other == thread;
+    }
+
+    @Override
+    public boolean isPrompt() {
+        return true;
+    }
+}

@@ -1,0 +1,31 @@
+package dev.highlander.internal.hint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Each kind of message between nodes has a recorded sample. The tests of the three types read and write these samples. */
+class PromisedTextsTest {
+    @Test
+    void each_kind_of_message_is_recorded() throws IOException {
+        assertRecorded(LocationMessage.class, "locations.txt", LocationMessage::parse);
+        assertRecorded(MoveMessage.class, "moves.txt", MoveMessage::parse);
+        assertRecorded(PlacementMessage.class, "placements.txt", PlacementMessage::parse);
+    }
+
+    private static <M> void assertRecorded(Class<M> type, String name, Function<String, List<M>> parser)
+            throws IOException {
+        Path file = Path.of("src/test/resources/promises", name);
+
+        assertThat(Files.readAllLines(file).stream()
+                        .flatMap(line -> parser.apply(line).stream())
+                        .<Class<?>>map(Object::getClass))
+                .as("Add a line to %s for each new kind, and its meaning to %sTest", file, type.getSimpleName())
+                .contains(type.getPermittedSubclasses());
+    }
+}

@@ -1,0 +1,57 @@
+package dev.highlander.internal.supervisor;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/**
+ * At the limit of processes, a command ran on after its start had failed, so its key was released and a second copy started. And one
+ * whose descendants were still ending never ended itself.
+ */
+@EnabledOnOs(OS.LINUX)
+class NoThreadForACommandTest {
+    @Test
+    void a_command_whose_start_fails_is_killed() throws Exception {
+        AtomicReference<Process> started = new AtomicReference<>();
+        ProcessStart exhausted = builder -> {
+            started.set(builder.start());
+            throw new OutOfMemoryError("unable to create native thread");
+        };
+        try {
+            assertThatThrownBy(() -> exhausted.startOrKill(new ProcessBuilder("sleep", "1000")))
+                    .isInstanceOf(OutOfMemoryError.class);
+            assertThat(started.get().info().command())
+                    .as("a dead process has none")
+                    .isEmpty();
+            assertThat(started.get().waitFor()).isEqualTo(137);
+        } finally {
+            started.get().destroyForcibly();
+        }
+    }
+
+    @Test
+    void a_command_ends_after_its_descendants() throws Exception {
+        Process process = new ProcessBuilder("sh", "-c", "(trap '' TERM; echo ready; exec sleep 1000) & wait").start();
+        assertThat(process.getInputStream().read()).isEqualTo('r');
+        CountDownLatch asked = new CountDownLatch(1);
+        Child child = new CommandChild("sh", process, work -> {
+            asked.countDown();
+            throw new OutOfMemoryError("unable to create native thread");
+        });
+        child.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+        boolean wanted = asked.await(20, SECONDS);
+        child.kill(StopReason.SHUTDOWN);
+        assertThat(wanted).isTrue();
+        assertThat(child.ended().toCompletableFuture().get(20, SECONDS))
+                .isEqualTo(Exit.stopped().withStatus(143));
+    }
+}
