@@ -11,22 +11,28 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Who may know whom inside core. */
+/** The directions in which the packages of core may depend on each other. */
 class ArchitectureTest {
     private static final String TOP = "dev.highlander";
     private static final String LOCK = "dev.highlander.lock";
@@ -80,6 +86,35 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(TOP, LOCK, LOCK_KIT, SUPERVISOR, SINGLETON, HINT, FILES, CHILDREN)
                 .check(CORE);
+    }
+
+    @Test
+    void hints_see_a_singleton_only_through_their_own_interface() {
+        noClasses()
+                .that()
+                .resideInAPackage(HINT)
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(SINGLETON, FILES, CHILDREN, SUPERVISOR)
+                        .and(not(equivalentTo(CheckReturnValue.class)))
+                        .or(equivalentTo(Highlander.class))
+                        .or(equivalentTo(Singleton.class)))
+                .check(CORE);
+    }
+
+    @Test
+    void internal_packages_form_no_cycle() {
+        slices().matching(TOP + ".internal.(*)").should().beFreeOfCycles().check(CORE);
+    }
+
+    @Test
+    void released_signatures_name_no_internal_type() {
+        List<JavaClass> released =
+                CORE.stream().filter(ArchitectureTest::isReleased).toList();
+
+        assertThat(released).extracting(JavaClass::getName).contains(Highlander.class.getName());
+        assertThat(released)
+                .allSatisfy(
+                        type -> assertThat(namedBy(type)).as(type.getName()).noneMatch(ArchitectureTest::isInternal));
     }
 
     @Test
@@ -158,7 +193,31 @@ class ArchitectureTest {
                 .check(CORE);
     }
 
-    /** What can neither wait, nor talk to anybody, nor tell the time. */
+    private static boolean isInternal(JavaClass type) {
+        return type.getBaseComponentType().getPackageName().startsWith(TOP + ".internal.");
+    }
+
+    private static boolean isReleased(JavaClass type) {
+        return !isInternal(type)
+                && isVisible(type)
+                && type.getEnclosingClass().map(ArchitectureTest::isReleased).orElse(true);
+    }
+
+    private static boolean isVisible(HasModifiers part) {
+        return !Collections.disjoint(part.getModifiers(), Set.of(JavaModifier.PUBLIC, JavaModifier.PROTECTED));
+    }
+
+    /** The supertypes of {@code type}, and the types in the signatures that its users see. */
+    private static Set<JavaClass> namedBy(JavaClass type) {
+        Set<JavaClass> named = new HashSet<>(type.getAllRawInterfaces());
+        named.addAll(type.getAllRawSuperclasses());
+        type.getMembers().stream()
+                .filter(ArchitectureTest::isVisible)
+                .forEach(member -> named.addAll(member.getAllInvolvedRawTypes()));
+        return named;
+    }
+
+    /** Types that can't wait, do I/O or read a clock. */
     private static DescribedPredicate<JavaClass> arePure() {
         Set<String> others = Set.of(
                 TOP + ".State",
@@ -193,6 +252,7 @@ class ArchitectureTest {
                 LOCK + ".Loss",
                 TIME + ".Time",
                 SUPERVISOR + ".Exit",
+                SUPERVISOR + ".Exit$Kind",
                 SUPERVISOR + ".StopReason",
                 SUPERVISOR + ".Strategy",
                 SUPERVISOR + ".Backoff",

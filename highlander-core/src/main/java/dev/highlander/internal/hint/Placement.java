@@ -1,5 +1,6 @@
 package dev.highlander.internal.hint;
 
+import dev.highlander.supervisor.CheckReturnValue;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -23,14 +24,17 @@ public record Placement(boolean isCandidate, Collection<String> preferred, Colle
         return isCandidate && preferred.isEmpty() && avoided.isEmpty();
     }
 
+    @CheckReturnValue
     public Placement candidate(boolean is) {
         return new Placement(is, preferred, avoided);
     }
 
+    @CheckReturnValue
     public Placement preferred(Collection<String> nodes) {
         return new Placement(isCandidate, nodes, avoided);
     }
 
+    @CheckReturnValue
     public Placement avoided(Collection<String> nodes) {
         return new Placement(isCandidate, preferred, nodes);
     }
