@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 
 /** This node's share in something that runs once: running it, or standing by. Methods may be called from any thread. */
 public interface Singleton extends AutoCloseable {
@@ -64,6 +65,33 @@ public interface Singleton extends AutoCloseable {
 
     /** Waits until the child runs here; false if it does not within {@code max}, or is closed. */
     boolean awaitRunning(Duration max) throws InterruptedException;
+
+    /**
+     * Waits until this singleton is over on this node: it was closed, or its child ended and is not restarted. A lost key, a restart or
+     * a step-down does not end the wait.
+     *
+     * <pre>{@code
+     * try (Highlander highlander = Highlander.connect(url)) {
+     *     highlander.run("mail-relay", MailRelay::relay).await();
+     * }
+     * }</pre>
+     *
+     * <p>At SIGTERM, the shutdown hook closes the singleton, and this method returns normally. The JVM ends when its hooks have ended,
+     * so put cleanup that must run into the child or into a hook of your own.
+     *
+     * @return how the child ended. A final failure is logged and returned, not thrown: check {@link Exit#isFailure()} if the child is
+     *     not always restarted. The log and the listeners have seen the end by then
+     * @throws InterruptedException if this thread is interrupted; the singleton goes on
+     * @throws IllegalStateException if the child itself or a listener calls this before the end, because it would wait for itself
+     * @throws dev.highlander.lock.StuckChildException if the singleton was closed and its child ignores its kill
+     */
+    default Exit await() throws InterruptedException {
+        try {
+            return closed().toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("The end of the singleton " + key() + " is unknown.", e.getCause());
+        }
+    }
 
     /**
      * Completes when this is over on this node: closed, or its child ended and is not to be restarted. What depends on it is

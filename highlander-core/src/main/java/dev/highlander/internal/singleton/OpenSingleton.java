@@ -81,6 +81,31 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     }
 
     @Override
+    public Exit await() throws InterruptedException {
+        // The caller is checked after each change of state: a child's thread may be unknown until its start has
+        // returned.
+        for (State seen = state(); seen != State.CLOSED; seen = state()) {
+            if (runner.owns(Thread.currentThread())) {
+                throw new IllegalStateException("The child or a listener of singleton " + key()
+                        + " called await(), and would wait for itself. Call it from another thread, or use closed().");
+            }
+            if (seen == State.STUCK && runner.stuck().isDone()) {
+                throw stuckChild();
+            }
+            awaitChange(seen);
+        }
+        runner.journal().awaitEndReported(); // or a main method could end the JVM before a failure is logged
+        return runner.ended().join();
+    }
+
+    private void awaitChange(State seen) throws InterruptedException {
+        runner.await(
+                state ->
+                        state != seen || (state == State.STUCK && runner.stuck().isDone()),
+                Long.MAX_VALUE);
+    }
+
+    @Override
     public CompletionStage<Exit> closed() {
         CompletableFuture<Exit> closed = runner.ended();
         // What depends on it would else hold up the thread that watches the deadlines of all.
@@ -140,9 +165,13 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
             }
         }
         if (runner.state() == State.STUCK) {
-            throw new StuckChildException("The child " + runner.spec().id() + " of singleton " + key()
-                    + " has ignored its kill and still runs, so its key is not released. Make it end when interrupted, or"
-                    + " close what it waits for in a Term.onStop hook.");
+            throw stuckChild();
         }
+    }
+
+    private StuckChildException stuckChild() {
+        return new StuckChildException("The child " + runner.spec().id() + " of singleton " + key()
+                + " has ignored its kill and still runs, so its key is not released. Make it end when interrupted, or"
+                + " close what it waits for in a Term.onStop hook.");
     }
 }

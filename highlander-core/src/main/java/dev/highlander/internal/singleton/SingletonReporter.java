@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /** Tells what becomes of a singleton, in the log and to listeners, on a thread that may be held up by either. */
@@ -42,6 +43,7 @@ final class SingletonReporter {
     private final System.Logger log;
     private final Agenda events;
     private final Listeners<Transition> listeners = new Listeners<>();
+    private final CountDownLatch endReported = new CountDownLatch(1);
 
     /** Counts changes, on the thread of listeners. What was to be said of an earlier state is then dropped. */
     private long changes;
@@ -146,6 +148,16 @@ final class SingletonReporter {
             }
         } finally {
             listeners.tell(transition);
+            if (transition.to() == State.CLOSED) {
+                endReported.countDown();
+            }
+        }
+    }
+
+    /** Waits until the log and the listeners have seen the change to CLOSED. A listener does not wait, because it would block that. */
+    void awaitEndReported() throws InterruptedException {
+        if (!isCurrent()) {
+            endReported.await();
         }
     }
 

@@ -334,6 +334,9 @@ public final class SingletonRunner implements Child, LocalSingleton {
             closing |= event instanceof Event.Close;
             if (closing && machine.state() == State.STUCK) {
                 stuckAtClose.complete(null);
+                synchronized (closed) {
+                    closed.notifyAll();
+                }
             }
         } finally {
             watch();
