@@ -125,6 +125,7 @@ public final class Highlander implements AutoCloseable {
 
     /** Does what {@link #connect(String)} does, with a namespace, a lease or other settings. */
     public static Highlander connect(LockSettings settings) {
+        Objects.requireNonNull(settings, "settings");
         Locks locks = LockServices.of(Context.PLAIN).find(settings).open(settings);
         return with(locks).with(changed -> changed.ownsLocks = true);
     }

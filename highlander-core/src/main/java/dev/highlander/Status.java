@@ -8,6 +8,7 @@ import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The state of all keys of a namespace, in the same form for every lock service. A node gets it from {@link Highlander#status()}.
@@ -34,6 +35,7 @@ public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills
      * @throws UnsupportedOperationException if it can't list its keys
      */
     public static Status of(LockSettings settings) throws InterruptedException {
+        Objects.requireNonNull(settings, "settings");
         LockService service = LockServices.of(Context.PLAIN).find(settings);
         return new Status(
                 StatusReader.withoutLookAlikes(service.keyDirectory().read()), StatusReader.standstills(service));

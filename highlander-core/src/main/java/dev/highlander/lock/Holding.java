@@ -1,4 +1,9 @@
 package dev.highlander.lock;
 
-/** A held key and its holder. A lock service that knows only a text's number gives that number as the key. */
+/**
+ * A held key and its holder.
+ *
+ * @deprecated {@link KeyDirectory.Entry} is the same for every lock service
+ */
+@Deprecated(since = "0.3.0")
 public record Holding(Key key, Holder holder) {}

@@ -267,9 +267,7 @@ public final class LocalLocks implements Locks {
     public Optional<KeyDirectory> keyDirectory() {
         return Optional.of(() -> {
             try {
-                return ask(this::list).toCompletableFuture().get().stream()
-                        .map(holding -> KeyDirectory.Entry.held(holding.key(), holding.holder()))
-                        .toList();
+                return ask(this::list).toCompletableFuture().get();
             } catch (ExecutionException e) {
                 throw new LocksUnavailableException(
                         "The lock files can't be read: " + e.getCause() + ". Check their permissions and their disk.",
@@ -280,13 +278,18 @@ public final class LocalLocks implements Locks {
 
     /**
      * Lists the keys of this namespace, and all numbers, that a process holds in this directory.
+     *
+     * @deprecated {@link dev.highlander.Highlander#status()} does this for every lock service
      */
+    @Deprecated(since = "0.3.0")
     public CompletionStage<List<Holding>> holders() {
-        return ask(this::list);
+        return ask(() -> list().stream()
+                .map(entry -> new Holding(entry.key(), entry.holder().orElseThrow()))
+                .toList());
     }
 
-    private List<Holding> list() throws IOException {
-        List<Holding> found = new ArrayList<>();
+    private List<KeyDirectory.Entry> list() throws IOException {
+        List<KeyDirectory.Entry> found = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.lock")) {
             for (Path file : files) {
                 try {
@@ -294,7 +297,8 @@ public final class LocalLocks implements Locks {
                             .holding()
                             .filter(record -> record.namespace().isEmpty()
                                     || record.namespace().get().equals(namespace.name()))
-                            .ifPresent(record -> found.add(new Holding(Key.parse(record.key()), record.holder())));
+                            .ifPresent(record ->
+                                    found.add(KeyDirectory.Entry.held(Key.parse(record.key()), record.holder())));
                 } catch (IOException e) {
                     LOG.log(
                             Level.WARNING,

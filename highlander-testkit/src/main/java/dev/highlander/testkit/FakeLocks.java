@@ -9,6 +9,7 @@ import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Listeners;
 import dev.highlander.lock.Locks;
@@ -32,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -306,6 +308,20 @@ public final class FakeLocks implements Locks {
         return CompletableFuture.completedStage(other.or(() -> held(key)
                 .map(hold ->
                         new Holder(node.name(), Optional.empty(), OptionalLong.of(hold.number), Optional.empty()))));
+    }
+
+    /** {@inheritDoc} It lists the keys that this node holds, and those that were {@linkplain #giveToOther given to others}. */
+    @Override
+    public Optional<KeyDirectory> keyDirectory() {
+        return Optional.of(this::entries);
+    }
+
+    private synchronized List<KeyDirectory.Entry> entries() {
+        return Stream.concat(others.keySet().stream(), holds.stream().map(FakeHold::key))
+                .distinct()
+                .flatMap(key -> holder(key).toCompletableFuture().join().stream()
+                        .map(holder -> KeyDirectory.Entry.held(key, holder)))
+                .toList();
     }
 
     @Override

@@ -548,6 +548,36 @@ public abstract class LocksContract {
         assertThat(await(a.holder(key))).map(Holder::node).contains("b");
     }
 
+    /** Skipped for a service without a directory. */
+    @Test
+    void the_directory_lists_a_held_key_in_its_namespace_and_in_no_other() throws Exception {
+        Locks b = open("b");
+        Assumptions.assumeTrue(b.keyDirectory().isPresent(), "this service has no directory");
+        Locks elsewhere = opened(open("elsewhere", new Namespace("other-" + run)));
+        Key key = key("listed");
+        Hold hold = claim(open("a"), key).awaitStartable();
+        oneRoundOf(b, elsewhere);
+
+        long end = System.nanoTime() + patience().toNanos();
+        List<Holder> holders = listed(b, key);
+        while (holders.stream().noneMatch(holder -> holder.token().isPresent()) && System.nanoTime() < end) {
+            holders = listed(b, key); // A busy holder may not have answered in time.
+        }
+
+        assertThat(holders).singleElement().satisfies(holder -> {
+            assertThat(holder.node()).isEqualTo("a");
+            assertThat(holder.token()).hasValue(hold.token());
+        });
+        assertThat(listed(elsewhere, key)).isEmpty();
+    }
+
+    private static List<Holder> listed(Locks locks, Key key) throws InterruptedException {
+        return locks.keyDirectory().orElseThrow().read().stream()
+                .filter(entry -> entry.key().equals(key))
+                .flatMap(entry -> entry.holder().stream())
+                .toList();
+    }
+
     /** A service may hear a moment later that another one holds a key, and under which token. */
     private Holder awaitHolderWithToken(Locks locks, Key key) throws Exception {
         long end = System.nanoTime() + patience().toNanos();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SuppressWarnings("deprecation") // also covers the released list of holders
 class LocalLocksTest {
     private static final Key KEY = Key.of("mail-relay");
 

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A process, or a part of this one that has its own copies of all classes, which holds a key or says who does. */
+@SuppressWarnings("deprecation") // also covers the released list of holders
 public final class OtherProcess implements AutoCloseable {
     private final Process process;
     private final BufferedReader out;

@@ -28,6 +28,7 @@ import org.postgresql.PGNotification;
 
 /** The locks and notifications of a node, as nodes of other versions see them in their database. */
 @Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 class PromisedDatabaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String CHANNEL = "highlander_fc7cb8c212ba7349"; // of the namespace "default"

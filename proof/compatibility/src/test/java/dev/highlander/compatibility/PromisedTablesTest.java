@@ -28,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The five tables of {@link JdbcLocks}: their definitions for each database, and the rows that nodes write. */
 @Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 class PromisedTablesTest {
     private static final Promises ROWS = Promises.in("sql-rows.txt");
     private static final Pattern TABLE = Pattern.compile("(?s)create table (\\w+) \\((.*)\\)(.*)");

@@ -24,6 +24,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /** Runs a scheduled singleton with the application's pool, prints what the actuator and a {@code postgres://} URL show, and ends. */
 @EnableAutoConfiguration
 @EnableScheduling
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 class Application {
     private final CountDownLatch ran = new CountDownLatch(1);
     private final DataSource pool;

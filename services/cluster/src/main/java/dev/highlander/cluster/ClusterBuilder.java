@@ -1,6 +1,7 @@
 package dev.highlander.cluster;
 
 import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LookAlikes;
 import dev.highlander.lock.Namespace;
@@ -28,6 +29,7 @@ public final class ClusterBuilder {
     /** The default address of the first node of a machine. */
     private static final HostPort FIRST = new HostPort("localhost", HostPort.DEFAULT_PORT);
 
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final int SHORTEST_SECRET = 16;
 
     /** Each peer that does not answer occupies a thread, of which JGroups has 200. */
@@ -255,6 +257,7 @@ public final class ClusterBuilder {
                     "on " + below,
                     below,
                     false,
+                    null,
                     session -> new Link(Forks.make(base, cluster), base, cluster, session));
         }
         HostPort address = bind == null ? FIRST : bind;
@@ -264,7 +267,16 @@ public final class ClusterBuilder {
         Function<ClusterSession, List<Protocol>> made = own == null ? tcp(address) : session -> own.get();
         boolean byNames = !names.isEmpty();
         return new ClusterLocks(
-                named, namespace, bounds, resolver, time, where, expected(address), byNames, session -> {
+                named,
+                namespace,
+                bounds,
+                resolver,
+                time,
+                where,
+                expected(address),
+                byNames,
+                directoryOfMember(cluster),
+                session -> {
                     Seal seal = shared == null ? null : new Seal(shared, cluster, session::alarm);
                     List<Protocol> below = made.apply(session);
                     if (below.get(0) instanceof Connections connections) {
@@ -294,22 +306,59 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Asks the members of a cluster who holds each key of {@link #namespace} and who waits for it. Blocks. The caller does
-     * not become a member. It needs {@link #peers} or {@link #dns}, of which one has to answer, and the {@link #secret}.
+     * Returns the directory of the keys of {@link #namespace}, for a program that is not a member. It needs {@link #peers} or {@link
+     * #dns}, of which one has to answer, and the {@link #secret}. A member that takes more than a second to answer is shown as silent.
      *
-     * @param patience how long each member may take to answer
-     * @return one entry for each key, or several if a key is held on several sides of a split
-     * @throws UnavailableException if no member answers
      * @throws IllegalArgumentException if the settings do not say whom to ask
      */
-    public List<KeyStatus> directory(String cluster, Duration patience) {
+    public KeyDirectory keyDirectory(String cluster) {
         StatusFormat format = formatOutside(cluster);
-        return new ClusterDirectory(cluster, namespace, member -> StatusClient.status(member, format, patience))
-                .read(askedOutside());
+        return () -> read(cluster, namespace, format, askedOutside(), PATIENCE);
     }
 
     /**
-     * Lets {@code visit} exchange messages with the nodes of {@link #namespace}. The rest is as with {@link #directory}. Nodes of earlier
+     * Asks the members of a cluster who holds each key of {@link #namespace} and who waits for it. Blocks.
+     *
+     * @param patience how long each member may take to answer
+     * @throws UnavailableException if no member answers
+     * @throws IllegalArgumentException if the settings do not say whom to ask
+     * @deprecated {@link dev.highlander.Status#of(dev.highlander.lock.LockSettings)} does this for every lock service
+     */
+    @Deprecated(since = "0.3.0")
+    public List<KeyStatus> directory(String cluster, Duration patience) {
+        return read(cluster, namespace, formatOutside(cluster), askedOutside(), patience).stream()
+                .map(entry -> new KeyStatus(
+                        entry.key(),
+                        entry.holder(),
+                        KeyStatus.State.valueOf(entry.state().name()),
+                        entry.waiting().orElseThrow()))
+                .toList();
+    }
+
+    private static List<KeyDirectory.Entry> read(
+            String cluster, Namespace namespace, StatusFormat format, List<HostPort> first, Duration patience) {
+        return new ClusterDirectory(cluster, namespace, member -> StatusClient.status(member, format, patience))
+                .read(first);
+    }
+
+    /** A member asks itself first, because it knows the addresses of all others. Returns null if it has no TCP port. */
+    private @Nullable KeyDirectory directoryOfMember(String cluster) {
+        if (transport != null) {
+            return null;
+        }
+        Namespace of = namespace;
+        String shared = secret;
+        List<HostPort> own = bind == null ? FIRST.andNext(PORTS) : List.of(bind);
+        return () -> read(
+                cluster,
+                of,
+                format(cluster, shared),
+                own.stream().map(HostPort::numeric).toList(),
+                PATIENCE);
+    }
+
+    /**
+     * Lets {@code visit} exchange messages with the nodes of {@link #namespace}. The rest is as with {@link #keyDirectory}. Nodes of earlier
      * versions take no part.
      *
      * @throws UnavailableException if no member answers
@@ -325,6 +374,10 @@ public final class ClusterBuilder {
                     "Nodes that are found by discovery(...), or on a channel of yours, can't be"
                             + " asked from outside. Give peers(...) or dns(...).");
         }
+        return format(cluster, secret);
+    }
+
+    private static StatusFormat format(String cluster, @Nullable String secret) {
         return new StatusFormat(cluster, secret == null ? null : new Seal(secret, cluster, problem -> {}));
     }
 

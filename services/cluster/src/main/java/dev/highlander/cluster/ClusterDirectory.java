@@ -2,8 +2,9 @@ package dev.highlander.cluster;
 
 import dev.highlander.cluster.ClusterMessage.ReportedTerm;
 import dev.highlander.cluster.ClusterMessage.Stage;
-import dev.highlander.cluster.KeyStatus.State;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.lock.Namespace;
 import dev.highlander.time.Time;
 import java.net.ConnectException;
@@ -51,7 +52,7 @@ final class ClusterDirectory {
     }
 
     /** Asks the members at {@code first}, and then those that they know of. */
-    List<KeyStatus> read(List<HostPort> first) {
+    List<Entry> read(List<HostPort> first) {
         Set<HostPort> known = new HashSet<>(first);
         for (List<HostPort> next = List.copyOf(known); !next.isEmpty(); ) {
             ask(next);
@@ -91,7 +92,7 @@ final class ClusterDirectory {
         });
     }
 
-    private List<KeyStatus> statuses() {
+    private List<Entry> statuses() {
         List<Found> found = new ArrayList<>();
         Map<ClusterKey, List<String>> waiting = new HashMap<>();
         Set<UUID> heard = new HashSet<>();
@@ -120,8 +121,11 @@ final class ClusterDirectory {
         }
         return found.stream()
                 .filter(each -> each.key.equals(ClusterKey.of(each.key.key(), namespace)))
-                .map(each -> new KeyStatus(
-                        each.key.key(), each.holder, each.state, waiting.getOrDefault(each.key, List.of())))
+                .map(each -> new Entry(
+                        each.key.key(),
+                        each.state,
+                        each.holder,
+                        Optional.of(waiting.getOrDefault(each.key, List.of()))))
                 .sorted(Comparator.comparing(status -> status.key().toString()))
                 .toList();
     }

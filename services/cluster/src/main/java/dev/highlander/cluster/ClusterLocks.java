@@ -8,6 +8,7 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LookAlikes;
 import dev.highlander.lock.Messages;
@@ -44,6 +45,7 @@ public final class ClusterLocks implements Locks {
     private final ClusterBounds bounds;
     private final Time time;
     private final String where;
+    private final @Nullable KeyDirectory directory;
     private final ClusterSession session;
     private final LookAlikes lookAlikes = new LookAlikes();
     private volatile boolean closed;
@@ -57,12 +59,14 @@ public final class ClusterLocks implements Locks {
             String where,
             @Nullable String peers,
             boolean named,
+            @Nullable KeyDirectory directory,
             ClusterSession.Links links) {
         this.node = node;
         this.namespace = namespace;
         this.bounds = bounds;
         this.time = time;
         this.where = where;
+        this.directory = directory;
         ClusterSettings settings = bounds.settings();
         Who who = new Who(node.name(), node.run(), settings.lease().length().toMillis(), settings.quorum());
         this.session = new ClusterSession(
@@ -150,6 +154,12 @@ public final class ClusterLocks implements Locks {
     @Override
     public Optional<Messages> messages() {
         return Optional.of(session.messages);
+    }
+
+    /** Empty on a {@linkplain ClusterBuilder#on channel of your own}. */
+    @Override
+    public Optional<KeyDirectory> keyDirectory() {
+        return Optional.ofNullable(directory);
     }
 
     @Override

@@ -1,9 +1,9 @@
 package dev.highlander.cluster;
 
-import static dev.highlander.cluster.KeyStatus.State.HELD;
-import static dev.highlander.cluster.KeyStatus.State.RUNNING;
-import static dev.highlander.cluster.KeyStatus.State.SILENT;
-import static dev.highlander.cluster.KeyStatus.State.WANTED;
+import static dev.highlander.lock.KeyDirectory.State.HELD;
+import static dev.highlander.lock.KeyDirectory.State.RUNNING;
+import static dev.highlander.lock.KeyDirectory.State.SILENT;
+import static dev.highlander.lock.KeyDirectory.State.WANTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,7 +77,8 @@ class ClusterDirectoryTest {
                         .toList())
                 .stream()
                 .map(status -> status.key() + " " + status.state() + " "
-                        + status.holder().map(holder -> holder.node()).orElse("-") + " " + status.waiting())
+                        + status.holder().map(holder -> holder.node()).orElse("-") + " "
+                        + status.waiting().orElseThrow())
                 .toList();
     }
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes with real sockets. */
 @Tag("thorough")
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 class ClusterOverTcpTest {
     private static final String SECRET = "a secret of more than sixteen characters";
     private static final Key KEY = Key.of("job");

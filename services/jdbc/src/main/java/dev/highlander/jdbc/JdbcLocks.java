@@ -8,6 +8,7 @@ import dev.highlander.jdbc.internal.protocol.TableRules;
 import dev.highlander.jdbc.internal.session.Identity;
 import dev.highlander.jdbc.internal.session.JdbcSession;
 import dev.highlander.jdbc.internal.session.KeyId;
+import dev.highlander.jdbc.internal.session.TableDirectory;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -15,6 +16,7 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
@@ -51,7 +53,7 @@ public final class JdbcLocks implements Locks {
     private final Namespace namespace;
     private final TableRules rules;
     private final Time time;
-    private final String where;
+    private final TableDirectory directory;
     private final JdbcSession session;
     private volatile boolean closed;
 
@@ -60,7 +62,7 @@ public final class JdbcLocks implements Locks {
         this.namespace = builder.namespace;
         this.rules = new TableRules(builder.lease);
         this.time = builder.time;
-        this.where = connector.where();
+        this.directory = new TableDirectory(connector, builder.schema);
         this.session = new JdbcSession(
                 rules,
                 time,
@@ -84,14 +86,6 @@ public final class JdbcLocks implements Locks {
     /** The guarantee where the tables allow no lease longer than this one. It is the same on every database. */
     public static Guarantee guarantee(Lease lease) {
         return JdbcBounds.guarantee(new TableRules(lease), lease.nanos());
-    }
-
-    static String checkSchema(String name) {
-        if (name.isBlank() || !name.equals(name.strip())) {
-            throw new IllegalArgumentException("The schema \"" + name
-                    + "\" is blank, or has blanks at its ends. Give its name alone, or leave the setting out.");
-        }
-        return name;
     }
 
     /** With settings of your own. */
@@ -145,6 +139,12 @@ public final class JdbcLocks implements Locks {
         return Optional.of(session.notes);
     }
 
+    /** Each reading makes a second connection for a moment, and waits for a heartbeat of each holder. */
+    @Override
+    public Optional<KeyDirectory> keyDirectory() {
+        return Optional.of(directory.of(namespace));
+    }
+
     @Override
     public Node node() {
         return node;
@@ -172,7 +172,7 @@ public final class JdbcLocks implements Locks {
 
     @Override
     public String toString() {
-        return "locks in tables at " + where + ", namespace " + namespace.name();
+        return "locks in tables at " + directory + ", namespace " + namespace.name();
     }
 
     /** Settings for {@link JdbcLocks}; used by one thread. */
@@ -224,7 +224,7 @@ public final class JdbcLocks implements Locks {
          * @throws IllegalArgumentException if the name is blank
          */
         public Builder schema(String name) {
-            schema = checkSchema(name);
+            schema = TableDirectory.checkSchema(name);
             return this;
         }
 

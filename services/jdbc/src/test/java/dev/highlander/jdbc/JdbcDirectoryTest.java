@@ -3,7 +3,6 @@ package dev.highlander.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.jdbc.JdbcDirectory.Held;
 import dev.highlander.jdbc.internal.session.KeyId;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 class JdbcDirectoryTest {
     private static final Namespace ORDERS = new Namespace("orders");
 
@@ -65,7 +65,7 @@ class JdbcDirectoryTest {
             statement.execute("insert into highlander_key (key_id, holder, token, name) values ('"
                     + KeyId.of(Key.of("other"), Namespace.DEFAULT) + "', 'crashed', 5, 'other')");
             assertThat(directory.glance(Namespace.DEFAULT))
-                    .extracting(Held::silent)
+                    .extracting(JdbcDirectory.Held::silent)
                     .containsExactly(true);
 
             statement.execute("update highlander_node set lease_ms = 500"); // so it has been silent for too long

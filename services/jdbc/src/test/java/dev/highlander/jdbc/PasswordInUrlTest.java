@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each driver has other places for a password in a URL, and people see the URL in messages and logs. */
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 final class PasswordInUrlTest {
     @ParameterizedTest
     @CsvSource(quoteCharacter = '`', delimiter = '|', textBlock = """

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of one database keep their keys in different places, and each would run a copy. */
 @Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 final class SecondAuthorityTest {
     private final PostgresServer server = PostgresServer.shared(18);
     private final String url = server.url(server.newDatabase());

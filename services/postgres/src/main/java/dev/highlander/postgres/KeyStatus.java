@@ -12,7 +12,9 @@ import java.util.Optional;
  * @param holder the holder, if there is one
  * @param state how the key is held
  * @param waiting the names of the nodes that wait for the key
+ * @deprecated {@link dev.highlander.lock.KeyDirectory.Entry} is the same for every lock service
  */
+@Deprecated(since = "0.3.0")
 public record KeyStatus(Key key, Optional<Holder> holder, State state, List<String> waiting) {
     /** How a key is held. */
     public enum State {

@@ -7,6 +7,7 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LookAlikes;
@@ -56,7 +57,7 @@ public final class PostgresLocks implements Locks {
 
     private final SessionSettings settings;
     private final Time time;
-    private final int hosts;
+    private final Connector connector;
     private final boolean guarded;
     private final PostgresSession session;
     private final AtomicLong lastClaim = new AtomicLong();
@@ -65,7 +66,7 @@ public final class PostgresLocks implements Locks {
 
     private PostgresLocks(Builder builder, Node node, Connector connector) {
         LookAlikes.refuse("namespace", builder.namespace.name());
-        this.hosts = connector.hosts();
+        this.connector = connector;
         this.settings = new SessionSettings(
                 node,
                 builder.namespace,
@@ -124,7 +125,7 @@ public final class PostgresLocks implements Locks {
      */
     @Override
     public Guarantee guarantee() {
-        return bounds().guarantee(hosts);
+        return bounds().guarantee(connector.hosts());
     }
 
     /** The steps of {@link #guarantee}. */
@@ -167,6 +168,12 @@ public final class PostgresLocks implements Locks {
     @Override
     public Optional<Notes> notes() {
         return settings.keepsLedger() ? Optional.of(session.notes) : Optional.empty();
+    }
+
+    /** Each reading makes a second connection for a moment. */
+    @Override
+    public Optional<KeyDirectory> keyDirectory() {
+        return Optional.of(KeyReader.directory(connector, namespace()));
     }
 
     @Override
@@ -403,6 +410,20 @@ public final class PostgresLocks implements Locks {
          *     settings of the data source can't be read, or a setting of the connection contradicts the lease
          */
         public PostgresLocks connect() {
+            Node named = node == null ? Node.here() : node;
+            return new PostgresLocks(this, named, connector(named.name()));
+        }
+
+        /**
+         * Returns the directory of the namespace's keys, for a program that is not a node. It connects only while it is read.
+         *
+         * @throws IllegalArgumentException as {@link #connect()} does
+         */
+        public KeyDirectory keyDirectory() {
+            return KeyReader.directory(connector("highlander-status"), namespace);
+        }
+
+        private Connector connector(String name) {
             List<String> sources = new ArrayList<>();
             if (url != null) {
                 sources.add("a url(...)");
@@ -420,11 +441,6 @@ public final class PostgresLocks implements Locks {
                                         + " connections(...)."
                                 : "The builder has " + String.join(" and ", sources) + ". Give only one of them.");
             }
-            Node named = node == null ? Node.here() : node;
-            return new PostgresLocks(this, named, connector(named.name()));
-        }
-
-        private Connector connector(String name) {
             Properties more = new Properties();
             more.putAll(properties);
             if (user != null) {

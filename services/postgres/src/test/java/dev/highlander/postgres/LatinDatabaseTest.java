@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A database whose encoding lacks characters of a key: in LATIN1 there is no ł. */
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 final class LatinDatabaseTest {
     private static final Key KEY = Key.of("łódź \\u0142");
 

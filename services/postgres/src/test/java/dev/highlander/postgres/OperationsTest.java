@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Keys that other programs share, names of every kind, and the least that a role must be allowed. */
 @Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 final class OperationsTest {
     private final Nodes nodes = new Nodes();
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who holds what and who waits, as anyone with a connection can see it. */
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 final class PostgresDirectoryTest {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** What a database may have set for all sessions, and functions of its own that are found before the server's. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
+@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 final class UnusualDatabaseTest {
     private static final Key KEY = Key.of("relay");
 

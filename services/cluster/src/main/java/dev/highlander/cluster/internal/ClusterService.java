@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** One peer cluster. */
 final class ClusterService implements LockService {
-    /** A node that takes longer to answer is shown as silent. */
+    /** How long a node may take to answer. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final String name;
@@ -134,13 +134,7 @@ final class ClusterService implements LockService {
 
     @Override
     public KeyDirectory keyDirectory() {
-        return () -> builder.directory(name, PATIENCE).stream()
-                .map(each -> new KeyDirectory.Entry(
-                        each.key(),
-                        KeyDirectory.State.valueOf(each.state().name()),
-                        each.holder(),
-                        Optional.of(each.waiting())))
-                .toList();
+        return builder.keyDirectory(name);
     }
 
     @Override

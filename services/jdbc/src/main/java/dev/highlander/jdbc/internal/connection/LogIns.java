@@ -80,7 +80,7 @@ public final class LogIns {
     }
 
     /** A pool has to notice that a connection is broken or has other settings, and so it is aborted first. */
-    private static void close(Connection open, boolean used) {
+    public static void close(Connection open, boolean used) {
         try (open) {
             if (used) {
                 open.abort(Runnable::run);

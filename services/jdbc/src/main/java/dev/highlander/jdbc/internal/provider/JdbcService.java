@@ -1,7 +1,8 @@
 package dev.highlander.jdbc.internal.provider;
 
-import dev.highlander.jdbc.JdbcDirectory;
 import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.jdbc.internal.connection.UrlConnector;
+import dev.highlander.jdbc.internal.session.TableDirectory;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
@@ -14,9 +15,9 @@ import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
 import dev.highlander.spi.Visitors;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.regex.Pattern;
 
 /** The tables of one SQL database. */
@@ -45,7 +46,7 @@ final class JdbcService implements LockService {
     private final ServiceUrl settings;
     private final boolean notReplicated;
     private final Context context;
-    private final JdbcDirectory directory;
+    private final TableDirectory directory;
 
     JdbcService(Namespace namespace, String url, ServiceUrl settings, Context context) {
         this.namespace = namespace;
@@ -53,9 +54,11 @@ final class JdbcService implements LockService {
         this.settings = settings;
         this.notReplicated = settings.isOn("not-replicated");
         this.context = context;
-        this.directory = settings.get("schema")
-                .map(schema -> new JdbcDirectory(url, schema))
-                .orElseGet(() -> new JdbcDirectory(url));
+        Properties logIn = new Properties();
+        settings.get("user").ifPresent(user -> logIn.setProperty("user", user));
+        settings.get("password").ifPresent(password -> logIn.setProperty("password", password));
+        this.directory = new TableDirectory(
+                new UrlConnector(url, logIn), settings.get("schema").orElse(null));
     }
 
     @Override
@@ -103,27 +106,7 @@ final class JdbcService implements LockService {
 
     @Override
     public KeyDirectory keyDirectory() {
-        return new KeyDirectory() {
-            @Override
-            public List<Entry> read() throws InterruptedException {
-                return entries(directory.read(namespace));
-            }
-
-            @Override
-            public List<Entry> glance() throws InterruptedException {
-                return entries(directory.glance(namespace));
-            }
-
-            private List<Entry> entries(List<JdbcDirectory.Held> all) {
-                return all.stream()
-                        .map(held -> new Entry(
-                                held.key(),
-                                held.silent() ? State.SILENT : State.HELD,
-                                Optional.of(held.holder()),
-                                Optional.empty()))
-                        .toList();
-            }
-        };
+        return directory.of(namespace);
     }
 
     @Override

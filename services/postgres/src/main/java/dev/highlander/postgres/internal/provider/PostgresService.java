@@ -10,7 +10,6 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresBounds;
-import dev.highlander.postgres.PostgresDirectory;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.PostgresMessages;
 import dev.highlander.postgres.PostgresNotes;
@@ -38,7 +37,7 @@ public record PostgresService(
         boolean urlHasSecret,
         @Nullable Supplier<@Nullable Announcement> guard)
         implements LockService {
-    /** A node that takes longer to answer is shown as silent. */
+    /** How long a node may take to answer. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     static PostgresService of(LockSettings given, Context context) {
@@ -91,13 +90,7 @@ public record PostgresService(
 
     @Override
     public KeyDirectory keyDirectory() {
-        return () -> PostgresDirectory.read(url, namespace, PATIENCE).stream()
-                .map(each -> new KeyDirectory.Entry(
-                        each.key(),
-                        KeyDirectory.State.valueOf(each.state().name()),
-                        each.holder(),
-                        Optional.of(each.waiting())))
-                .toList();
+        return PostgresLocks.builder().url(url).namespace(namespace).keyDirectory();
     }
 
     @Override

@@ -80,7 +80,7 @@ public final class Admission {
      * Readies a new connection, of a node or of a visitor. Puts the server's own functions first in the search path, and has the
      * server end the session if its client is cut off.
      */
-    static void callServersOwn(Connection connection) throws SQLException {
+    public static void callServersOwn(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("select pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', 'pg_catalog',"
                     + " nullif(pg_catalog.current_setting('search_path'), '')), false)");

@@ -13,6 +13,11 @@ public interface Connector {
     /** Ends the attempt of another thread if that is possible, and makes all later ones fail. */
     default void cancel() {}
 
+    /** Returns a connector to the same server that another thread may use. The server shows its sessions as {@code name}. */
+    default Connector forVisitor(String name) {
+        return this;
+    }
+
     /** The address of the server, without secrets. */
     String where();
 

@@ -176,7 +176,7 @@ public final class Problems {
     }
 
     /** The problem behind a failed connection or request. */
-    static Problem behind(Throwable t, String where) {
+    public static Problem behind(Throwable t, String where) {
         if (t instanceof RefusedException refused) {
             return refused.problem();
         }

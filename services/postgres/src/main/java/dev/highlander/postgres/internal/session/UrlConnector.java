@@ -17,7 +17,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,6 @@ import org.postgresql.PGProperty;
 /** Makes connections from a URL, or to the database of a data source without taking them from it. */
 public final class UrlConnector implements Connector {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
-    private static final int QUESTION_MILLIS = 10_000;
     /** A property that older drivers do not have, so {@link PGProperty} may lack it. */
     private static final String CLASS_LOADER_STRATEGY = "classLoaderStrategy";
 
@@ -47,11 +45,6 @@ public final class UrlConnector implements Connector {
     private volatile @Nullable WakeableSocket socket;
 
     private volatile boolean cancelled;
-
-    /** A question to a server. */
-    public interface Question<T> {
-        T ask(Link link) throws Exception;
-    }
 
     public UrlConnector(ParsedUrl url, Properties more, String node) {
         this(() -> url, more, node);
@@ -82,26 +75,9 @@ public final class UrlConnector implements Connector {
         return new UrlConnector(present, more, node);
     }
 
-    /**
-     * Makes a connection for one question, and closes it. Blocks.
-     *
-     * @param unavailable makes the exception that is thrown if the server can't be asked
-     */
-    public static <T> T ask(
-            ParsedUrl url,
-            String name,
-            Question<T> question,
-            BiFunction<Problem, Exception, RuntimeException> unavailable) {
-        UrlConnector connector = new UrlConnector(url, new Properties(), name);
-        try {
-            Link link = connector.connect(QUESTION_MILLIS);
-            try (Connection connection = link.connection()) {
-                Admission.callServersOwn(connection);
-                return question.ask(link);
-            }
-        } catch (Exception e) {
-            throw unavailable.apply(Problems.behind(e, connector.where()), e);
-        }
+    @Override
+    public Connector forVisitor(String name) {
+        return new UrlConnector(source, more, name);
     }
 
     @Override

@@ -1,0 +1,238 @@
+package dev.highlander.jdbc.internal.session;
+
+import dev.highlander.jdbc.internal.connection.Connector;
+import dev.highlander.jdbc.internal.connection.DataSourceConnector;
+import dev.highlander.jdbc.internal.connection.LogIns;
+import dev.highlander.jdbc.internal.protocol.TableRules;
+import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.KeyDirectory.State;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Namespace;
+import dev.highlander.time.Time;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Tells who holds which key in the tables of a database, without being a node there. */
+public final class TableDirectory {
+    private static final long LOOK_MILLIS = 100;
+    /** Leaves time for a URL whose first host is silent. */
+    private static final Duration LOG_IN_LIMIT = Duration.ofSeconds(20);
+
+    private final Connector connector;
+    private final @Nullable String schema;
+    /** The last heartbeat of each run, kept from one reading to the next. */
+    private final Map<String, Beat> beats = new HashMap<>();
+
+    /** The connection of one reading. It has our time limits afterwards, so a pool must not hand it out again. */
+    private record Visit(Connection connection, boolean mayBePooled) implements AutoCloseable {
+        @Override
+        public void close() {
+            LogIns.close(connection, mayBePooled);
+        }
+    }
+
+    /** A row of the join. */
+    private record Row(String id, Key key, Holder holder, String run, Lease lease) {}
+
+    /**
+     * The last heartbeat of a run.
+     *
+     * @param since when it was first read, by {@link System#nanoTime}
+     * @param seen whether it came while this object was watching
+     */
+    private record Beat(long count, long since, boolean seen) {}
+
+    /** Without a schema, the connection decides where the tables are. */
+    public TableDirectory(Connector connector, @Nullable String schema) {
+        this.connector = connector;
+        this.schema = schema == null ? null : checkSchema(schema);
+    }
+
+    public static String checkSchema(String name) {
+        if (name.isBlank() || !name.equals(name.strip())) {
+            throw new IllegalArgumentException("The schema \"" + name
+                    + "\" is blank, or has blanks at its ends. Give its name alone, or leave the setting out.");
+        }
+        return name;
+    }
+
+    /**
+     * Returns the directory of the keys of a namespace that are held, and of those that are numbers.
+     *
+     * <p>A reading waits until each holder has sent a heartbeat, which takes 0.2 of its lease. A holder that sends none for half of
+     * its lease is silent, and a glance waits no longer. After 1.25 leases it holds nothing, because any node may take its keys.
+     */
+    public KeyDirectory of(Namespace namespace) {
+        return new KeyDirectory() {
+            @Override
+            public List<Entry> read() throws InterruptedException {
+                return entries(namespace, TableDirectory::deadAfter);
+            }
+
+            @Override
+            public List<Entry> glance() throws InterruptedException {
+                return entries(namespace, TableDirectory::silentAfter);
+            }
+        };
+    }
+
+    /**
+     * Reads the notes of a namespace, by their ids. There are none where the table is missing.
+     *
+     * @throws LocksUnavailableException if the database can't be asked
+     */
+    public Map<String, String> notes(Namespace namespace) {
+        try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
+            return Tables.notes(on(visit.connection), KeyId.of(namespace));
+        } catch (SQLException e) {
+            if (Errors.isRefused(e)) {
+                return Map.of();
+            }
+            throw unavailable(Problems.of(e, connector.where()), e);
+        }
+    }
+
+    /** Some drivers wait for ever for a server that is frozen. */
+    private Connection open() {
+        LogIns logIns = new LogIns(Time.system(), connector, "directory");
+        try {
+            return logIns.next()
+                    .orTimeout(LOG_IN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            Throwable why = Objects.requireNonNullElse(e.getCause(), e);
+            throw unavailable(
+                    why instanceof TimeoutException
+                            ? Problems.noReply(connector.where(), LOG_IN_LIMIT)
+                            : Problems.of(why, connector.where()),
+                    why);
+        } finally {
+            logIns.close();
+        }
+    }
+
+    private Statements on(Connection connection) throws SQLException {
+        try {
+            return Statements.on(connection, Lease.DEFAULT, schema);
+        } catch (RefusedException e) {
+            throw unavailable(e.problem(), e);
+        }
+    }
+
+    private synchronized List<Entry> entries(Namespace namespace, ToLongFunction<Lease> patience)
+            throws InterruptedException {
+        try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
+            Statements statements = on(visit.connection);
+            List<Row> rows = firstRows(statements, namespace);
+            while (true) {
+                readBeats(statements);
+                if (!rows.stream().allMatch(row -> beats.containsKey(row.run))) {
+                    rows = rows(statements, namespace); // another node may have the key now
+                    continue;
+                }
+                long now = System.nanoTime();
+                if (rows.stream()
+                        .allMatch(row -> isAlive(row, now) || silence(row, now) > patience.applyAsLong(row.lease))) {
+                    return rows.stream()
+                            .filter(row -> silence(row, now) <= deadAfter(row.lease))
+                            .map(row -> new Entry(
+                                    row.key,
+                                    isAlive(row, now) ? State.HELD : State.SILENT,
+                                    Optional.of(row.holder),
+                                    Optional.empty()))
+                            .toList();
+                }
+                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            }
+        } catch (SQLException e) {
+            throw unavailable(Problems.of(e, connector.where()), e);
+        }
+    }
+
+    private static LocksUnavailableException unavailable(Problem problem, Throwable cause) {
+        return new LocksUnavailableException(Problems.ofVisitor(problem).toString(), cause);
+    }
+
+    private boolean isAlive(Row row, long now) {
+        return beat(row).seen && silence(row, now) <= silentAfter(row.lease);
+    }
+
+    private long silence(Row row, long now) {
+        return now - beat(row).since;
+    }
+
+    private Beat beat(Row row) {
+        return Objects.requireNonNull(beats.get(row.run));
+    }
+
+    private static long silentAfter(Lease lease) {
+        return lease.heartbeat() + lease.replyLimit();
+    }
+
+    private static long deadAfter(Lease lease) {
+        return new TableRules(lease).deadAfter(lease.nanos());
+    }
+
+    private List<Row> firstRows(Statements statements, Namespace namespace) throws SQLException {
+        try {
+            return rows(statements, namespace);
+        } catch (SQLException e) {
+            if (!Errors.isRefused(e)) {
+                throw e;
+            }
+            Set<String> schemas = statements.dialect().hasSchemas() ? statements.schemasWithTables() : Set.of();
+            throw unavailable(Problems.unreadable(e, connector.where(), schemas), e);
+        }
+    }
+
+    private static List<Row> rows(Statements statements, Namespace namespace) throws SQLException {
+        return statements
+                .query(
+                        Sql.of(TableSql.DIRECTORY),
+                        row -> new Row(
+                                row.getString(1),
+                                Key.parse(AsciiText.read(row.getString(2))),
+                                Tables.holder(row.getString(4), row.getLong(3)),
+                                row.getString(5),
+                                Lease.of(Duration.ofMillis(row.getLong(6)))))
+                .stream()
+                .filter(row -> KeyId.of(row.key, namespace).equals(row.id))
+                .toList();
+    }
+
+    private void readBeats(Statements statements) throws SQLException {
+        Map<String, Long> counts = statements.queryMap(Sql.of(TableSql.POLL), row -> row.getLong(2));
+        long now = System.nanoTime();
+        counts.forEach((run, count) -> {
+            Beat last = beats.get(run);
+            if (last == null || last.count != count) {
+                beats.put(run, new Beat(count, now, last != null));
+            }
+        });
+        beats.keySet().retainAll(counts.keySet());
+    }
+
+    /** The URL of the database, without user and password. */
+    @Override
+    public String toString() {
+        return connector.where();
+    }
+}

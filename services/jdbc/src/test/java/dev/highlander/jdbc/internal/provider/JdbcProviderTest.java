@@ -1,0 +1,42 @@
+package dev.highlander.jdbc.internal.provider;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.highlander.Highlander;
+import dev.highlander.Status;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Node;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+class JdbcProviderTest {
+    @Test
+    void a_url_of_postgres_does_not_mean_tables_where_the_module_for_postgres_is_missing() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Highlander.connect("jdbc:postgresql://127.0.0.1/app"))
+                .withMessageContaining("dev.highlander:highlander-postgres");
+    }
+
+    @Test
+    void nodes_and_visitors_use_the_schema_and_the_log_in_of_the_settings() throws Exception {
+        LockSettings settings = LockSettings.of(
+                        "tables:jdbc:h2:mem:provided;DB_CLOSE_DELAY=-1;INIT=create schema if not exists ops")
+                .node(Node.named("first"))
+                .set("schema", "ops")
+                .set("user", "app")
+                .set("password", "s3cret");
+        try (Highlander highlander = Highlander.connect(settings)) {
+            assertThat(highlander
+                            .run("relay", term -> new CountDownLatch(1).await())
+                            .awaitRunning(Duration.ofMinutes(1)))
+                    .isTrue();
+
+            assertThat(Status.of(settings).keys())
+                    .extracting(entry ->
+                            entry.key() + " " + entry.holder().orElseThrow().node())
+                    .containsExactly("relay first");
+        }
+    }
+}

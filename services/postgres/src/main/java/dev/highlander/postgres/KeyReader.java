@@ -1,0 +1,189 @@
+package dev.highlander.postgres;
+
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.KeyDirectory.State;
+import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.Presence;
+import dev.highlander.postgres.internal.protocol.Presence.Standing;
+import dev.highlander.postgres.internal.session.Admission;
+import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.DatabaseEncoding;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.SessionConnection;
+import dev.highlander.postgres.internal.session.SessionConnection.Notification;
+import dev.highlander.postgres.internal.session.Sql;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+
+/**
+ * Reads who holds each key of a namespace and who waits for it. The server shows the holders, and the nodes answer
+ * questions. A frozen or unreachable node does not answer, but still appears as a holder. Its token and start time come
+ * from the ledger, if there is one that this role may read.
+ */
+final class KeyReader {
+    /** A node that takes longer to answer is shown as silent. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private final Namespace namespace;
+    private final long nonce = new SecureRandom().nextLong() & Long.MAX_VALUE;
+    private final Map<Integer, Backend> nodes = new HashMap<>();
+    private final Map<LockId, Integer> held = new HashMap<>();
+    private final Map<Integer, List<Presence>> answers = new HashMap<>();
+    private Map<LockId, LedgerTerm> terms = Map.of();
+
+    private record Backend(String node, @Nullable String address) {}
+
+    private KeyReader(Namespace namespace) {
+        this.namespace = namespace;
+    }
+
+    /** Returns a directory that makes a connection of its own for each reading. */
+    static KeyDirectory directory(Connector server, Namespace namespace) {
+        return () -> read(server, namespace, PATIENCE);
+    }
+
+    /**
+     * Reads the keys of {@code namespace}, sorted, and waits for the nodes' answers for at most {@code patience}.
+     *
+     * @throws UnavailableException if the server can't be asked
+     */
+    static List<Entry> read(Connector server, Namespace namespace, Duration patience) {
+        return Visits.ask(server.forVisitor("highlander-status"), link -> {
+            link.waker().mayBeWoken(true); // Otherwise a missing answer would end the connection.
+            KeyReader reader = new KeyReader(namespace);
+            reader.ask(link.connection(), patience);
+            reader.terms = PostgresLedger.lastTerms(link.connection(), namespace, List.copyOf(reader.held.keySet()));
+            return reader.entries();
+        });
+    }
+
+    private void ask(Connection connection, Duration patience) throws SQLException {
+        String channel = Channels.channel(namespace);
+        Admission.limitSilence(connection, patience);
+        try (Statement listen = connection.createStatement()) {
+            Admission.listen(listen, channel);
+        }
+        look(connection);
+        Query.one(connection, "select pg_notify(?, 'who ' || ?)" + Sql.AT_ONCE, channel, Long.toString(nonce));
+        PGConnection driver = connection.unwrap(PGConnection.class);
+        DatabaseEncoding text = DatabaseEncoding.of(connection);
+        Set<Integer> silent = new HashSet<>(nodes.keySet());
+        long end = System.nanoTime() + patience.toNanos();
+        for (long left = patience.toNanos(); !silent.isEmpty() && left > 0; left = end - System.nanoTime()) {
+            int millis = (int) Math.max(2, left / 1_000_000);
+            for (Notification each : SessionConnection.convert(driver.getNotifications(millis))) {
+                Presence presence = Presence.parse(text.read(each.payload()), nonce);
+                if (presence != null) {
+                    answers.computeIfAbsent(each.sender(), pid -> new ArrayList<>())
+                            .add(presence);
+                } else if (each.payload().equals("that-is-all " + nonce)) {
+                    silent.remove(each.sender());
+                }
+            }
+        }
+    }
+
+    private void look(Connection connection) throws SQLException {
+        int ours = Channels.nodes(namespace);
+        try (PreparedStatement statement = connection.prepareStatement(Sql.NODES_AND_LOCKS);
+                ResultSet row = Query.set(statement, ours, ours).executeQuery()) {
+            while (row.next()) {
+                int pid = row.getInt(1);
+                String name = row.getString(2);
+                String node = name == null ? "backend " + pid : DatabaseEncoding.nodeOf(name);
+                nodes.put(pid, new Backend(node, row.getString(3)));
+                if (row.getBoolean(7)) {
+                    held.put(new LockId((int) row.getLong(4), (int) row.getLong(5), row.getInt(6) == 2), pid);
+                }
+            }
+        }
+    }
+
+    private List<Entry> entries() {
+        Map<LockId, Key> keys = new HashMap<>();
+        Map<LockId, List<String>> waiting = new HashMap<>();
+        Map<LockId, Presence> holding = new HashMap<>();
+        answers.forEach((pid, presences) -> presences.forEach(presence -> {
+            keys.put(presence.lock(), presence.key());
+            if (presence.standing() == Standing.WAITING) {
+                Backend backend = nodes.get(pid);
+                waiting.computeIfAbsent(presence.lock(), lock -> new ArrayList<>())
+                        .add(backend == null ? "backend " + pid : backend.node);
+            } else if (pid.equals(held.get(presence.lock()))) {
+                holding.put(presence.lock(), presence);
+            }
+        }));
+        Set<LockId> all = new HashSet<>(held.keySet());
+        all.addAll(waiting.keySet());
+        return all.stream()
+                .map(lock -> new Entry(
+                        keys.getOrDefault(lock, keyOf(lock)),
+                        stateOf(lock, holding.get(lock)),
+                        holderOf(lock, holding.get(lock)),
+                        Optional.of(waiting.getOrDefault(lock, List.of()).stream()
+                                .sorted()
+                                .toList())))
+                .sorted(Comparator.comparing(status -> status.key().toString()))
+                .toList();
+    }
+
+    private Key keyOf(LockId lock) {
+        LedgerTerm term = terms.get(lock);
+        return term == null ? lock.asKey() : term.key();
+    }
+
+    private State stateOf(LockId lock, @Nullable Presence presence) {
+        if (presence != null) {
+            return presence.standing() == Standing.RUNNING ? State.RUNNING : State.HELD;
+        }
+        return held.containsKey(lock) ? State.SILENT : State.WANTED;
+    }
+
+    private Optional<Holder> holderOf(LockId lock, @Nullable Presence presence) {
+        return Optional.ofNullable(held.get(lock))
+                .map(nodes::get)
+                .map(backend -> new Holder(
+                        backend.node,
+                        Optional.ofNullable(backend.address),
+                        presence == null
+                                ? term(lock, backend).map(KeyReader::token).orElse(OptionalLong.empty())
+                                : presence.token(),
+                        presence == null ? term(lock, backend).map(LedgerTerm::started) : presence.since()));
+    }
+
+    /** The ledger's term of a holder that does not answer, if it belongs to that node. */
+    private Optional<LedgerTerm> term(LockId lock, Backend backend) {
+        return Optional.ofNullable(terms.get(lock))
+                .filter(term -> term.outcome() == LedgerTerm.Outcome.HELD && isNamed(backend.node, term.node()));
+    }
+
+    /** The ledger has the whole name, and the server may have a shortened one. */
+    private static boolean isNamed(String shown, String node) {
+        return DatabaseEncoding.nodeOf(DatabaseEncoding.ofSession(node)).equals(shown);
+    }
+
+    private static OptionalLong token(LedgerTerm term) {
+        return OptionalLong.of(term.token());
+    }
+}
