@@ -88,9 +88,7 @@ final class ExplainCommand extends PlaceCommand {
     @Override
     public Integer call() throws InterruptedException {
         logging.configure();
-        where.refuseLease(how);
         where.refuseLedger(how);
-        where.refuseUnrelated();
         boolean isGiven = where.isGiven(environment) || connect;
         Place place = isGiven ? where.place(environment, how, null) : where.anyPostgres(how);
         if (place.isPeerToPeer() && connect) {

@@ -130,7 +130,6 @@ final class RunCommand extends PlaceCommand {
             throw FailedException.usage("There is no command to run. Give one after the options, or after --.");
         }
         Key wanted = key;
-        where.refuseLease(how);
         where.refuseLedger(how);
         job.check(how.keepsLedger(), child);
         ListenAddress listen = guard.listen(where);
@@ -157,7 +156,7 @@ final class RunCommand extends PlaceCommand {
         GuardedCommand command = guard.command(
                 new GuardedCommand.Task(
                         wanted,
-                        where.scope(wanted, locks),
+                        place.scope(wanted, locks),
                         locks.guarantee().lease().isEmpty(),
                         lease,
                         child.grace(),

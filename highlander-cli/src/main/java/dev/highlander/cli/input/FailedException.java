@@ -20,6 +20,11 @@ public final class FailedException extends RuntimeException {
         return usage(LibraryMessage.of(e));
     }
 
+    /** Names the option or variable whose value the library has refused. */
+    public static FailedException invalid(String source, IllegalArgumentException why, String furtherRemedy) {
+        return usage("Invalid value of " + source + ": " + LibraryMessage.of(why) + furtherRemedy);
+    }
+
     public int status() {
         return status;
     }

@@ -7,14 +7,21 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.report.StatusSource;
 import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockService.Visit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +32,8 @@ public final class Place implements StatusSource {
     /** Peers find each other within this time, if there are any. */
     private static final Duration BRIEF = Duration.ofSeconds(1);
 
+    private final String kind;
+    private final Namespace namespace;
     private final LockService service;
     private final Drivers drivers;
     private @Nullable KeyDirectory directory;
@@ -34,7 +43,9 @@ public final class Place implements StatusSource {
         T call() throws InterruptedException;
     }
 
-    Place(LockService service, Drivers drivers) {
+    Place(String kind, Namespace namespace, LockService service, Drivers drivers) {
+        this.kind = kind;
+        this.namespace = namespace;
         this.service = service;
         this.drivers = drivers;
     }
@@ -42,6 +53,10 @@ public final class Place implements StatusSource {
     /** Returns the lease that the options give, or else the lock service's own. */
     public Lease lease(NodeOptions how) {
         return how.lease().orElse(service.defaultLease());
+    }
+
+    boolean usesLease(NodeOptions how) {
+        return translated(() -> service.guarantee(lease(how))).lease().isPresent();
     }
 
     public boolean isPeerToPeer() {
@@ -55,6 +70,26 @@ public final class Place implements StatusSource {
             return service.open(node, lease);
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(e);
+        }
+    }
+
+    /**
+     * Returns a text that tells a key of this place from all others on this machine. Each directory of lock files is a place of
+     * its own, so a command that runs under another user's files is never taken for a leftover.
+     */
+    public String scope(Key key, Locks locks) {
+        String place = locks instanceof LocalLocks files ? "files " + identity(files.directory()) : kind;
+        return place + "\n" + namespace + "\n" + key.normal();
+    }
+
+    /** Identifies a directory by its device and number if possible, because containers have directories of the same name. */
+    private static String identity(Path directory) {
+        try {
+            Object number =
+                    Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
+            return number == null ? directory.toString() : number.toString();
+        } catch (IOException e) {
+            return directory.toString();
         }
     }
 

@@ -2,29 +2,20 @@ package dev.highlander.cli.place;
 
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Passwords;
-import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
-import dev.highlander.lock.Key;
-import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.LockSettings;
-import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.internal.provider.PostgresService;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
-import dev.highlander.spi.LockServices;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -35,21 +26,14 @@ import picocli.CommandLine.Option;
 
 /** The options that say where keys are kept; the same for all commands. */
 public final class PlaceOptions implements Settings.Aware {
-    private static final String VARIABLE = "DATABASE_URL";
-    /** This variable corrects a wrong DATABASE_URL without changing the service that owns it. */
-    private static final String OWN_VARIABLE = "HIGHLANDER_POSTGRES";
-
     /** Only Postgres has a history. These options are refused there, with the reason. */
     public static final Set<String> WITHOUT_HISTORY = Stream.concat(
                     Stream.of("local", "directory", "cluster", "jdbc", "jdbc-schema", "drivers", "not-replicated"),
                     ClusterOptions.ABOUT_IT.stream())
             .collect(Collectors.toUnmodifiableSet());
 
-    /** The provider that the options name, and the class loader that found it. */
-    private record Found(LockServiceProvider provider, ClassLoader loader) {}
-
     private Settings settings = Settings.none();
-    private @Nullable Found found;
+    private @Nullable LockServiceProvider provider;
 
     @Option(
             names = "--locks",
@@ -190,47 +174,13 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     private LockServiceProvider provider() {
-        return found().provider;
-    }
-
-    private Found found() {
-        if (found == null) {
+        if (provider == null) {
             refuseTwo();
-            ClassLoader own = PlaceOptions.class.getClassLoader();
-            found = locks != null && chosen().equals("locks")
-                    ? accepting(locks.strip(), own)
-                    : new Found(
-                            services(own, Map.of())
-                                    .named(chosen().equals("local") ? "file" : chosen())
-                                    .orElseThrow(),
-                            own);
+            provider = locks != null && chosen().equals("locks")
+                    ? Providers.accepting(locks.strip(), driversFolder(), settings)
+                    : Providers.named(chosen().equals("local") ? "file" : chosen(), settings);
         }
-        return found;
-    }
-
-    /** Opens the jars of {@code --drivers} only for a URL that no built-in lock service accepts. */
-    private Found accepting(String url, ClassLoader own) {
-        try {
-            Optional<LockServiceProvider> builtIn = services(own, Map.of()).accepting(url);
-            if (builtIn.isPresent()) {
-                return new Found(builtIn.get(), own);
-            }
-            ClassLoader further = Drivers.lockServices(driversFolder());
-            return new Found(services(further, Map.of()).provider(url), further);
-        } catch (IllegalArgumentException e) {
-            throw invalid(
-                    settings.shown("locks"),
-                    e,
-                    url.matches("(?s)[A-Za-z][A-Za-z0-9+.-]*:.*")
-                            ? " Jars of further lock services go into "
-                                    + PrintableText.of(driversFolder().toString())
-                                    + ", or into the folder that --drivers names."
-                            : "");
-        }
-    }
-
-    private LockServices services(ClassLoader loader, Map<String, String> environment) {
-        return LockServices.of(new CommandContext(loader, environment, settings));
+        return provider;
     }
 
     private Path driversFolder() {
@@ -239,44 +189,14 @@ public final class PlaceOptions implements Settings.Aware {
 
     /** Whether anything says where keys are kept. */
     public boolean isGiven(Map<String, String> environment) {
-        return !given().isEmpty() || !environment.getOrDefault(VARIABLE, "").isBlank();
+        return !given().isEmpty() || DatabaseVariable.isSet(environment);
     }
 
-    /** Refuses a lease for lock files, unless they were chosen in an earlier place than the lease. */
-    public void refuseLease(NodeOptions how) {
-        if (how.lease().isPresent() && isLocal() && !settings.outranks(chosen(), "lease")) {
-            throw FailedException.usage("--lease has no meaning with " + shown()
-                    + ", where a key can't be lost while its process lives. Leave it out.");
-        }
-    }
-
-    /** Refuses a ledger outside of Postgres, by the same rule. */
+    /** Refuses a ledger outside of Postgres, unless that choice is from an earlier place than the ledger. */
     public void refuseLedger(NodeOptions how) {
         if (how.keepsLedger() && !is("postgres") && !settings.outranks(chosen(), "ledger")) {
             throw FailedException.usage(
                     "--ledger has no meaning with " + shown() + ": the ledger is a table of --postgres. Leave it out.");
-        }
-    }
-
-    /**
-     * Tells a key of this place from others on this machine. Lock files elsewhere, such as another user's, are another
-     * place whatever their directory is called: what runs under them is not left behind by an earlier holder.
-     */
-    public String scope(Key key, Locks locks) {
-        String place = locks instanceof LocalLocks files
-                ? "files " + identity(files.directory())
-                : provider().name();
-        return place + "\n" + namespace + "\n" + key.normal();
-    }
-
-    /** Identifies a directory by its device and number if possible, because containers have directories of the same name. */
-    private static String identity(Path directory) {
-        try {
-            Object number =
-                    Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
-            return number == null ? directory.toString() : number.toString();
-        } catch (IOException e) {
-            return directory.toString();
         }
     }
 
@@ -296,30 +216,38 @@ public final class PlaceOptions implements Settings.Aware {
         refuseUnrelated();
         Addresses.forgetSoon();
         LockSettings all = withOptions(LockSettings.of(url(environment)).namespace(namespace), how);
-        LockService service;
-        try {
-            service = services(found().loader, environment).configure(provider(), all);
-        } catch (IllegalArgumentException e) {
-            throw given().isEmpty()
-                    ? invalid(VARIABLE, e, " Or set " + OWN_VARIABLE + ", which is for highlander alone.")
-                    : all.values().isEmpty() || is("postgres")
-                            ? invalid(settings.shown(chosen()), e, "")
-                            : FailedException.usage(e);
-        }
+        LockService service = configure(all, environment);
         if (service.urlHasSecret() && !given().isEmpty()) {
             refuseVisible();
         }
-        if (is("postgres") && service instanceof PostgresService postgres) {
+        if (is("postgres") && service instanceof PostgresService postgres) { // The first test loads no class.
             postgres.url().warnings().forEach(warning -> settings.warn(warning.what() + " " + warning.remedy()));
             service = postgres.with(Passwords.complete(postgres.url(), environment, settings::warn), guard);
         }
         String jdbcUrl = is("jdbc") ? all.url().substring(all.url().indexOf("jdbc:")) : null;
-        return new Place(service, new Drivers(driversFolder(), jdbcUrl));
+        Place place = new Place(provider().name(), namespace, service, new Drivers(driversFolder(), jdbcUrl));
+        if (how.lease().isPresent() && !settings.outranks(chosen(), "lease") && !place.usesLease(how)) {
+            throw FailedException.usage("--lease has no meaning with " + shown()
+                    + ", where a key can't be lost while its process lives. Leave it out.");
+        }
+        return place;
+    }
+
+    private LockService configure(LockSettings all, Map<String, String> environment) {
+        try {
+            return provider().configure(all, Providers.context(provider(), environment, settings));
+        } catch (IllegalArgumentException e) {
+            if (given().isEmpty()) {
+                throw DatabaseVariable.invalid(e);
+            }
+            boolean isAboutUrl = all.values().isEmpty() || is("postgres");
+            throw isAboutUrl ? FailedException.invalid(settings.shown(chosen()), e, "") : FailedException.usage(e);
+        }
     }
 
     /** Returns a Postgres that can be explained although no option names one. */
     public Place anyPostgres(NodeOptions how) {
-        return place(Map.of(VARIABLE, "jdbc:postgresql://localhost/any", "PGPASSWORD", "none"), how, null);
+        return place(Map.of(DatabaseVariable.NAME, "jdbc:postgresql://localhost/any", "PGPASSWORD", "none"), how, null);
     }
 
     private String url(Map<String, String> environment) {
@@ -328,7 +256,7 @@ public final class PlaceOptions implements Settings.Aware {
             case "jdbc" -> Objects.requireNonNull(jdbc);
             case "local" -> "file:";
             case "cluster" -> "cluster:";
-            default -> postgres != null ? postgres : fromEnvironment(environment);
+            default -> postgres != null ? postgres : DatabaseVariable.read(environment);
         };
     }
 
@@ -362,7 +290,7 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     /** Refuses options on the command line that would have no effect. A file may have them for other commands. */
-    public void refuseUnrelated() {
+    private void refuseUnrelated() {
         if (directory != null && !isLocal() && !settings.outranks(chosen(), "directory")) {
             throw FailedException.usage(settings.shown("directory")
                     + " says where the lock files of --local are, but --local is not given. Give both or neither.");
@@ -394,28 +322,5 @@ public final class PlaceOptions implements Settings.Aware {
                     + elsewhere + ". If nobody else is here, --allow-visible-password accepts it.");
         }
         settings.file(option).ifPresent(Passwords::refuseReadable);
-    }
-
-    private static String fromEnvironment(Map<String, String> environment) {
-        String url = environment.get(VARIABLE);
-        if (url == null || url.isBlank()) {
-            throw FailedException.usage("Nothing says where keys are kept. Give --locks URL, set " + VARIABLE
-                    + " in the environment, or give --local for this machine alone." + ofVariablesAlone(environment));
-        }
-        return url;
-    }
-
-    /** PGHOST and others complete a URL. Without one they may be there for other programs. */
-    private static String ofVariablesAlone(Map<String, String> environment) {
-        return Stream.of("PGHOST", "PGHOSTADDR", "PGSERVICE")
-                .filter(environment::containsKey)
-                .findFirst()
-                .map(name -> " For the database that " + name + " leads to, set " + OWN_VARIABLE + "=postgres://.")
-                .orElse("");
-    }
-
-    private static FailedException invalid(String source, IllegalArgumentException why, String furtherRemedy) {
-        return FailedException.usage(
-                "Invalid value of " + source + ": " + FailedException.usage(why).getMessage() + furtherRemedy);
     }
 }

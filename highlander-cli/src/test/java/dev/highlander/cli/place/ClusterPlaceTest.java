@@ -7,6 +7,7 @@ import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Namespace;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
@@ -26,7 +27,8 @@ class ClusterPlaceTest {
         locks.condition = Condition.connecting();
         LockService cluster = LockServices.of(Context.PLAIN).find(LockSettings.of("cluster://orders"));
         try (Narrator narrator = new Narrator(new PrintStream(err, true), false, LogFormat.TEXT, Map.of())) {
-            new Place(cluster, new Drivers(Drivers.USUAL_FOLDER, null)).tellWait(locks, narrator);
+            new Place("cluster", Namespace.DEFAULT, cluster, new Drivers(Drivers.USUAL_FOLDER, null))
+                    .tellWait(locks, narrator);
 
             Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> err.size() > 0);
         }

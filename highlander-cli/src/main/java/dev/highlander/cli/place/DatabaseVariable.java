@@ -1,0 +1,45 @@
+package dev.highlander.cli.place;
+
+import dev.highlander.cli.input.FailedException;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The variable DATABASE_URL, which names a Postgres if no option names a lock service. */
+final class DatabaseVariable {
+    static final String NAME = "DATABASE_URL";
+
+    /** This variable corrects a wrong DATABASE_URL without changing the service that owns it. */
+    private static final String OWN = "HIGHLANDER_POSTGRES";
+
+    private DatabaseVariable() {}
+
+    static boolean isSet(Map<String, String> environment) {
+        return !environment.getOrDefault(NAME, "").isBlank();
+    }
+
+    /**
+     * Returns its value.
+     *
+     * @throws FailedException if it has none
+     */
+    static String read(Map<String, String> environment) {
+        if (!isSet(environment)) {
+            throw FailedException.usage("Nothing says where keys are kept. Give --locks URL, set " + NAME
+                    + " in the environment, or give --local for this machine alone." + hintAtOthers(environment));
+        }
+        return environment.getOrDefault(NAME, "");
+    }
+
+    static FailedException invalid(IllegalArgumentException why) {
+        return FailedException.invalid(NAME, why, " Or set " + OWN + ", which is for highlander alone.");
+    }
+
+    /** PGHOST and others only complete a URL. Without a URL, they may be set for other programs. */
+    private static String hintAtOthers(Map<String, String> environment) {
+        return Stream.of("PGHOST", "PGHOSTADDR", "PGSERVICE")
+                .filter(environment::containsKey)
+                .findFirst()
+                .map(name -> " For the database that " + name + " leads to, set " + OWN + "=postgres://.")
+                .orElse("");
+    }
+}
