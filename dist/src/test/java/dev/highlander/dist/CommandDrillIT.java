@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.dist.Packaged.Ended;
-import dev.highlander.drills.BoundsKept;
 import dev.highlander.drills.CommandDrill;
-import dev.highlander.drills.CommandVerdict;
-import dev.highlander.drills.Fault;
 import dev.highlander.drills.LockPlace;
 import dev.highlander.drills.ServerPlace;
+import dev.highlander.drills.judge.BoundsKept;
+import dev.highlander.drills.judge.CommandVerdict;
+import dev.highlander.drills.judge.Fault;
 import dev.highlander.embedded.Namespaces;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Bounds.Mishap;

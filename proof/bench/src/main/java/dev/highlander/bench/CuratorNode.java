@@ -1,11 +1,11 @@
 package dev.highlander.bench;
 
 import dev.highlander.drills.Job;
-import dev.highlander.drills.Line;
 import dev.highlander.drills.LineLog;
-import dev.highlander.drills.MachineClock;
 import dev.highlander.drills.NodeArguments;
 import dev.highlander.drills.Orders;
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.MachineClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.concurrent.CountDownLatch;

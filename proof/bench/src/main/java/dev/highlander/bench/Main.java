@@ -1,7 +1,7 @@
 package dev.highlander.bench;
 
 import dev.highlander.drills.ManyKeys;
-import dev.highlander.drills.Verdict;
+import dev.highlander.drills.judge.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.highlander.bench;
 
-import dev.highlander.drills.Fault;
-import dev.highlander.drills.Takeover;
-import dev.highlander.drills.Verdict;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.Takeover;
+import dev.highlander.drills.judge.Verdict;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;

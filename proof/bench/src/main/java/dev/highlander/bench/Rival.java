@@ -1,9 +1,9 @@
 package dev.highlander.bench;
 
 import dev.highlander.drills.DrillNode;
-import dev.highlander.drills.Fault;
 import dev.highlander.drills.NaiveNode;
 import dev.highlander.drills.NodeArguments;
+import dev.highlander.drills.judge.Fault;
 
 /** A way to run one of something. */
 enum Rival {

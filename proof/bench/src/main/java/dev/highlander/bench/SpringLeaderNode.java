@@ -2,10 +2,10 @@ package dev.highlander.bench;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.drills.Job;
-import dev.highlander.drills.Line;
 import dev.highlander.drills.LineLog;
 import dev.highlander.drills.NodeArguments;
 import dev.highlander.drills.Orders;
+import dev.highlander.drills.judge.Line;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;

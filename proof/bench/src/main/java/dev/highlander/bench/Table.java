@@ -1,9 +1,9 @@
 package dev.highlander.bench;
 
-import dev.highlander.drills.Fault;
-import dev.highlander.drills.Figures;
-import dev.highlander.drills.Takeover;
-import dev.highlander.drills.Verdict;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.Figures;
+import dev.highlander.drills.judge.Takeover;
+import dev.highlander.drills.judge.Verdict;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

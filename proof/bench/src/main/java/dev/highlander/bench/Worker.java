@@ -1,7 +1,7 @@
 package dev.highlander.bench;
 
 import dev.highlander.drills.Job;
-import dev.highlander.drills.MachineClock;
+import dev.highlander.drills.judge.MachineClock;
 
 /** The job on a thread of its own. Its token is the time, which grows from one holder to the next as well as any. */
 final class Worker {

@@ -2,9 +2,9 @@ package dev.highlander.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.drills.Fault;
-import dev.highlander.drills.Takeover;
-import dev.highlander.drills.Verdict;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.Takeover;
+import dev.highlander.drills.judge.Verdict;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

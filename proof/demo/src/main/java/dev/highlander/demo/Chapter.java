@@ -2,9 +2,9 @@ package dev.highlander.demo;
 
 import dev.highlander.drills.Cluster;
 import dev.highlander.drills.Drill;
-import dev.highlander.drills.Fault;
-import dev.highlander.drills.MachineClock;
-import dev.highlander.drills.Verdict;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.drills.judge.Verdict;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;
 import java.nio.file.Path;

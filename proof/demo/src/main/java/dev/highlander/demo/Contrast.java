@@ -1,7 +1,7 @@
 package dev.highlander.demo;
 
-import dev.highlander.drills.Fault;
-import dev.highlander.drills.Verdict;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.Verdict;
 import java.util.List;
 import java.util.Locale;
 

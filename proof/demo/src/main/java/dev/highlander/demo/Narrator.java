@@ -1,10 +1,10 @@
 package dev.highlander.demo;
 
 import dev.highlander.demo.Paper.Ink;
-import dev.highlander.drills.Fault;
-import dev.highlander.drills.Line;
 import dev.highlander.drills.Listener;
-import dev.highlander.drills.Marker;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.Marker;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;

@@ -1,6 +1,12 @@
 package dev.highlander.drills;
 
-import dev.highlander.drills.Marker.What;
+import dev.highlander.drills.judge.Body;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.Judge;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.drills.judge.Marker;
+import dev.highlander.drills.judge.Marker.What;
+import dev.highlander.drills.judge.Verdict;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;
 import java.io.IOException;

@@ -1,8 +1,14 @@
 package dev.highlander.drills;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 
-import dev.highlander.drills.Marker.What;
+import dev.highlander.drills.judge.CommandVerdict;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.Judge;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.drills.judge.MachineLoad;
+import dev.highlander.drills.judge.Marker;
+import dev.highlander.drills.judge.Marker.What;
 import dev.highlander.lock.Lease;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,10 @@
 package dev.highlander.drills;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 
-import dev.highlander.drills.Marker.What;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.drills.judge.Marker.What;
 import dev.highlander.embedded.Shutdown;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -5,6 +5,7 @@ import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.Transition;
 import dev.highlander.WhenStuck;
+import dev.highlander.drills.judge.Line;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;

@@ -1,8 +1,11 @@
 package dev.highlander.drills;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 
 import dev.highlander.drills.NodeArguments.Mode;
+import dev.highlander.drills.judge.Figures;
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;

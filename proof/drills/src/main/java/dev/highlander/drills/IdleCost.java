@@ -1,5 +1,6 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;
 import java.io.IOException;

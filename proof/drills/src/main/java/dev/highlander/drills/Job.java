@@ -1,6 +1,8 @@
 package dev.highlander.drills;
 
 import dev.highlander.Term;
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.MachineClock;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,6 +2,8 @@ package dev.highlander.drills;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.MachineClock;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,8 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.Marker;
+
 /** Hears what happens in a drill while it happens, in order, and returns soon. */
 public interface Listener {
     /** A process has written a line; told a few milliseconds later. */

@@ -1,5 +1,6 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.judge.MachineClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

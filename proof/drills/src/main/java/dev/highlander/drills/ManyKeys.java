@@ -1,7 +1,9 @@
 package dev.highlander.drills;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 
+import dev.highlander.drills.judge.Figures;
+import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.PostgresBounds;

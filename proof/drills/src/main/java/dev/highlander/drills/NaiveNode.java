@@ -1,5 +1,7 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.lock.Key;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,6 +2,8 @@ package dev.highlander.drills;
 
 import dev.highlander.State;
 import dev.highlander.Transition;
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.lock.Condition;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package dev.highlander.drills;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.highlander.drills.judge.Line;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.judge.MachineClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

@@ -1,5 +1,8 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.drills.judge.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package dev.highlander.drills;
 
 import dev.highlander.Term;
 import dev.highlander.TermStart;
+import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;

@@ -3,6 +3,7 @@ package dev.highlander.drills;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.drills.judge.MachineClock;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

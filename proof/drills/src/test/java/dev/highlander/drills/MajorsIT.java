@@ -3,6 +3,9 @@ package dev.highlander.drills;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.drills.NodeArguments.Mode;
+import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.judge.Report;
+import dev.highlander.drills.judge.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;

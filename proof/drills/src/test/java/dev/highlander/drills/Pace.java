@@ -1,5 +1,6 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.judge.MachineClock;
 import java.sql.SQLException;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;

@@ -3,6 +3,7 @@ package dev.highlander.drills;
 import dev.highlander.drills.Cut.Kind;
 import dev.highlander.drills.Cut.Point;
 import dev.highlander.drills.WireFormat.Message;
+import dev.highlander.drills.judge.MachineClock;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -8,6 +8,8 @@ import dev.highlander.drills.Trial.Outcome;
 import dev.highlander.drills.Trial.Plan;
 import dev.highlander.drills.Trial.Result;
 import dev.highlander.drills.Trial.Scene;
+import dev.highlander.drills.judge.Figures;
+import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.embedded.MySqlServer.Make;
 import java.nio.file.Files;
 import java.nio.file.Path;

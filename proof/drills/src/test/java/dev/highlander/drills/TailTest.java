@@ -3,7 +3,9 @@ package dev.highlander.drills;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.drills.Line.Kind;
+import dev.highlander.drills.judge.Line;
+import dev.highlander.drills.judge.Line.Kind;
+import dev.highlander.drills.judge.MachineClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

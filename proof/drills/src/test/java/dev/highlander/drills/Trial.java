@@ -3,6 +3,8 @@ package dev.highlander.drills;
 import dev.highlander.Compliance;
 import dev.highlander.drills.Copies.Copy;
 import dev.highlander.drills.Cut.Point;
+import dev.highlander.drills.judge.Figures;
+import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.lock.Bounds;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Namespace;

@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +16,7 @@ import java.nio.file.StandardOpenOption;
  */
 public record Marker(long at, What what, String process, Fault fault) {
     /** Adds it to the log of faults there. */
-    void appendTo(Path directory) {
+    public void appendTo(Path directory) {
         try {
             Files.writeString(
                     directory.resolve("faults.log"),

@@ -1,6 +1,6 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 
 import java.util.ArrayList;
 import java.util.Collection;

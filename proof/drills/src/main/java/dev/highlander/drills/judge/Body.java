@@ -1,15 +1,15 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
 /** One term's body, as one process's lines tell it. */
-final class Body {
+public final class Body {
     /** How often a running body writes. */
-    static final long PERIOD = millis(5);
+    public static final long PERIOD = millis(5);
 
     final String process;
     final long token;

@@ -1,6 +1,6 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /** Measures how busy this Linux machine is, so that a slow takeover can be told from a slow machine. */
-final class MachineLoad implements AutoCloseable {
+public final class MachineLoad implements AutoCloseable {
     private static final Path LOAD = Path.of("/proc/loadavg");
     private static final long SLEEP = millis(5);
     private static final long LOOK = millis(100);
@@ -20,7 +20,7 @@ final class MachineLoad implements AutoCloseable {
     private final TreeMap<Long, Integer> runnable = new TreeMap<>();
     private volatile boolean closed;
 
-    MachineLoad() {
+    public MachineLoad() {
         Thread thread = new Thread(this::measure, "machine-load");
         thread.setDaemon(true);
         thread.start();
@@ -56,7 +56,7 @@ final class MachineLoad implements AutoCloseable {
     }
 
     /** Describes the load between two moments, for people. */
-    synchronized String between(long from, long to) {
+    public synchronized String between(long from, long to) {
         long latest = 0;
         for (Map.Entry<Long, Long> each : lateWakeUps.tailMap(from).entrySet()) {
             if (each.getKey() - each.getValue() <= to) {

@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
 /**
  * A line of a process's log.
@@ -31,7 +31,7 @@ public record Line(long at, Kind kind, long token) {
     }
 
     /** Reads what {@link #toString()} writes. */
-    static Line parse(String text) {
+    public static Line parse(String text) {
         String[] words = text.split(" ", -1);
         if (words.length != 3) {
             throw new IllegalArgumentException("Not a line of a node's log: \"" + text + "\".");

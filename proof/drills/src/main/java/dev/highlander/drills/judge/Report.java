@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
 import java.util.ArrayList;
 import java.util.EnumMap;

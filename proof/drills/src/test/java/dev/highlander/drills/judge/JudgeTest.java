@@ -1,9 +1,9 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.drills.Marker.What;
+import dev.highlander.drills.judge.Marker.What;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

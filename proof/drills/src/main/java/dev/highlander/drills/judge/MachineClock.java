@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
 import java.util.concurrent.locks.LockSupport;
 
@@ -25,7 +25,7 @@ public final class MachineClock {
         }
     }
 
-    static long millis(long millis) {
+    public static long millis(long millis) {
         return millis * 1_000_000;
     }
 }

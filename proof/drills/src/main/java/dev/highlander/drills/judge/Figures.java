@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
 import java.util.Arrays;
 import java.util.Collection;
@@ -53,7 +53,7 @@ public final class Figures {
     }
 
     /** Median, 95th percentile and greatest, as three cells of a table; dashes when there is nothing. */
-    String cells() {
+    public String cells() {
         return sorted.length == 0 ? "– | – | –" : millis(median()) + " | " + millis(p95()) + " | " + millis(max());
     }
 

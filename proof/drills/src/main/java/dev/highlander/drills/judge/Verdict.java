@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
 import java.util.List;
 import java.util.stream.LongStream;

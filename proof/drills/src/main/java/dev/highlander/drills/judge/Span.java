@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
 /** A stretch of time; empty unless {@code from < to}. */
 record Span(long from, long to) {

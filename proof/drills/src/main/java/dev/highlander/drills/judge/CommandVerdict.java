@@ -1,15 +1,15 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 
-import dev.highlander.drills.Marker.What;
+import dev.highlander.drills.judge.Marker.What;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The judgement on a {@link CommandDrill}: overlaps, takeovers, and old commands that went on after a fault. */
+/** The judgement on a {@code CommandDrill}: overlaps, takeovers, and old commands that went on after a fault. */
 public final class CommandVerdict {
     private static final long LIMIT_AFTER_THAW = millis(10);
     /** For so long the sides of a cluster may not know that they can talk again, and each may start a command. */
@@ -28,7 +28,7 @@ public final class CommandVerdict {
     }
 
     /** {@code runsOnBothSides} says whether two commands may run while a node is cut off. */
-    static CommandVerdict of(
+    public static CommandVerdict of(
             Collection<NodeLog> logs, List<Marker> markers, boolean runsOnBothSides, MachineLoad load) {
         List<Span> afterThaw = new ArrayList<>();
         List<NodeLog> rest = logs.stream()

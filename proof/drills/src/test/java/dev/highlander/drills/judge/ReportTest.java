@@ -1,6 +1,6 @@
-package dev.highlander.drills;
+package dev.highlander.drills.judge;
 
-import static dev.highlander.drills.MachineClock.millis;
+import static dev.highlander.drills.judge.MachineClock.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
