@@ -69,7 +69,9 @@ class GuideTest {
     void the_poms_name_this_version_of_highlander_and_of_boot() throws IOException {
         String version = blocks("../../../pom.xml", "<version>(.*?)</version>").get(0);
         for (String sample : List.of("cdi", "java", "micronaut", "quarkus", "spring-boot")) {
-            assertThat(blocks("../../../samples/" + sample + "/pom.xml", "<highlander.version>(.*?)</highlander.version>"))
+            assertThat(blocks(
+                            "../../../samples/" + sample + "/pom.xml",
+                            "<highlander.version>(.*?)</highlander.version>"))
                     .containsExactly(version);
         }
         assertThat(Files.readString(Path.of("../../../samples/spring-boot/pom.xml")))
