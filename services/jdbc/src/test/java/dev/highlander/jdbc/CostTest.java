@@ -31,24 +31,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Measures what a node costs the database, and how long many keys take to change hands. It prints the figures. */
+/**
+ * A holder sends as few statements for 10 000 keys as for one, and a standby takes all of them once they are free. The time of that
+ * takeover depends on the machine, so it is only printed.
+ */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 final class CostTest {
     /** The number of statements after which the rate is computed. An idle node repeats them once in each lease. */
     private static final int COUNTED = 20;
 
+    /** The guide says 2. A busy machine lowers the rate, or moves a few statements into the time that is counted. */
+    private static final double MOST_PER_SECOND = 3;
+
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @Test
-    void statements_and_takeovers_on_postgres() throws Exception {
+    void the_load_does_not_grow_with_the_keys_on_postgres() throws Exception {
         try (PostgresServer server = PostgresServer.start(18)) {
             measure("Postgres", server.url());
         }
     }
 
     @Test
-    void statements_and_takeovers_on_mariadb() throws Exception {
+    void the_load_does_not_grow_with_the_keys_on_mariadb() throws Exception {
         Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
         try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {
             measure("MariaDB", server.url());
@@ -67,6 +73,7 @@ final class CostTest {
                     long from = System.nanoTime();
                     await().atMost(LIMIT).until(() -> statements.get() >= before + COUNTED);
                     double rate = (statements.get() - before) * 1e9 / (System.nanoTime() - from);
+                    int takenTooEarly = second.holds.size();
 
                     long free = deleteNode(url, "holder-" + keys); // as a fence does
                     second.awaitAll(keys);
@@ -75,6 +82,11 @@ final class CostTest {
                             database, keys, rate, (System.nanoTime() - free) / 1e9);
                     first.releaseAll();
                     second.releaseAll();
+
+                    assertThat(rate).as("statements a second for %d keys", keys).isLessThan(MOST_PER_SECOND);
+                    assertThat(takenTooEarly)
+                            .as("keys of the standby beside a live holder")
+                            .isZero();
                 }
             }
         }
