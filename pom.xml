@@ -44,6 +44,9 @@
     <surefire.timeout>1800</surefire.timeout>
     <!-- In this order the last tests of most modules are short, so that no JVM works on alone for long. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
+    <!-- proof/test-log prints each failure with the output of its test. It prints other output only if test.log is "all". -->
+    <test.log>failures</test.log>
+    <maven.test.additionalClasspath>${maven.multiModuleProjectDirectory}/proof/test-log/resources</maven.test.additionalClasspath>
     <!-- Tests read these as system properties, and the profiles drills, majors and soak raise them. -->
     <highlander.drills>short</highlander.drills>
     <highlander.majors>ends</highlander.majors>
@@ -51,7 +54,7 @@
     <test.options></test.options>
     <!-- A test's JVM ends before the C2 compiler pays off. -->
     <argLine>
-      -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.options}
+      -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtest.log=${test.log} ${test.options}
       -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
       -Dhighlander.drills=${highlander.drills} -Dhighlander.majors=${highlander.majors} -Dhighlander.soak.events=${highlander.soak.events}
     </argLine>
@@ -170,6 +173,20 @@
     </dependencies>
   </dependencyManagement>
 
+  <!-- For proof/test-log. -->
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-engine</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <resources>
       <resource>
@@ -200,15 +217,28 @@
             </execution>
           </executions>
         </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
-        </plugin>
       </plugins>
     </pluginManagement>
 
     <plugins>
+      <!-- As a source and not as a module, so that "-pl highlander-core" needs no other module. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>test-log</id>
+            <goals><goal>add-test-source</goal></goals>
+            <configuration>
+              <sources>
+                <source>${maven.multiModuleProjectDirectory}/proof/test-log/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
@@ -216,6 +246,8 @@
           <useModulePath>false</useModulePath>
           <groups>${tests.with.tag}</groups>
           <excludedGroups>${tests.without.tag}</excludedGroups>
+          <!-- No lines for each test class, only the totals. -->
+          <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
         </configuration>
       </plugin>
 
@@ -226,6 +258,7 @@
           <useModulePath>false</useModulePath>
           <groups>${tests.with.tag}</groups>
           <excludedGroups>${tests.without.tag}</excludedGroups>
+          <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
           <runOrder>${surefire.runOrder}</runOrder>
           <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
           <!-- The classes, not the jar: the same class path as the unit tests. -->
@@ -322,6 +355,7 @@
       <properties>
         <tests.without.tag></tests.without.tag>
         <highlander.drills>long</highlander.drills>
+        <test.log>all</test.log>
         <test.timeout>2h</test.timeout>
         <surefire.timeout>14400</surefire.timeout>
       </properties>
@@ -332,6 +366,7 @@
       <properties>
         <tests.without.tag></tests.without.tag>
         <highlander.majors>all</highlander.majors>
+        <test.log>all</test.log>
         <test.timeout>20m</test.timeout>
       </properties>
     </profile>
@@ -341,6 +376,7 @@
       <properties>
         <tests.without.tag></tests.without.tag>
         <highlander.soak.events>1000000000</highlander.soak.events>
+        <test.log>all</test.log>
         <test.timeout>12h</test.timeout>
         <surefire.timeout>86400</surefire.timeout>
       </properties>

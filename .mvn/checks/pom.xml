@@ -125,7 +125,8 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
-              <!-- The samples have no parent, so the root checks them. -->
+              <!-- These belong to no module, so the root checks them. -->
+              <include>proof/test-log/java/**/*.java</include>
               <include>samples/*/src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
