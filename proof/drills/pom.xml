@@ -13,6 +13,11 @@
   <name>Highlander drills</name>
   <description>Real processes killed, frozen and cut off, and the judge that looks for overlap. Not published.</description>
 
+  <properties>
+    <!-- These tests print only their reports. The nodes log to files. -->
+    <test.log>all</test.log>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

@@ -1,5 +1,6 @@
 package dev.highlander.testlog;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -7,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,14 +39,23 @@ public final class LogOfFailures implements TestExecutionListener {
         this.log = log;
     }
 
+    /** Use this instead of {@link Redirect#INHERIT}, which sends the output of a child process straight to the console. */
+    public static synchronized Redirect ofChild() {
+        return shared != null && holdsBack() ? Redirect.appendTo(shared.path.toFile()) : Redirect.INHERIT;
+    }
+
+    private static boolean holdsBack() {
+        return !"all".equals(System.getProperty("test.log"))
+                && System.getProperty("test") == null
+                && System.getProperty("it.test") == null;
+    }
+
     /** Surefire replaces the streams after it has created its listeners, so this can't be done in the constructor. */
     private static synchronized Log takeOverStreams() {
         if (shared == null) {
             shared = new Log(
                     Path.of("target", "test-logs", ProcessHandle.current().pid() + ".log"), System.out);
-            if (!"all".equals(System.getProperty("test.log"))
-                    && System.getProperty("test") == null
-                    && System.getProperty("it.test") == null) {
+            if (holdsBack()) {
                 PrintStream held = new PrintStream(shared, true, StandardCharsets.UTF_8);
                 System.setOut(held);
                 System.setErr(held);
@@ -96,8 +107,8 @@ public final class LogOfFailures implements TestExecutionListener {
         private final Path path;
         private final PrintStream console;
 
-        /** Not a channel: an interrupted thread would close that by writing to it. */
-        private RandomAccessFile file;
+        /** Not a channel: an interrupted thread would close that by writing to it. Child processes append, too. */
+        private FileOutputStream file;
 
         Log(Path path, PrintStream console) {
             this.path = path;
@@ -107,8 +118,8 @@ public final class LogOfFailures implements TestExecutionListener {
         synchronized void open() {
             try {
                 Files.createDirectories(path.getParent());
-                file = new RandomAccessFile(path.toFile(), "rw");
-                file.setLength(0);
+                Files.deleteIfExists(path);
+                file = new FileOutputStream(path.toFile(), true);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -118,17 +129,17 @@ public final class LogOfFailures implements TestExecutionListener {
         synchronized long mark(String line) {
             try {
                 write((line + "\n").getBytes(StandardCharsets.UTF_8));
-                return file.length();
+                return Files.size(path);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
         synchronized String since(long position) {
-            try {
-                byte[] bytes = new byte[Math.toIntExact(file.length() - position)];
-                file.seek(position);
-                file.readFully(bytes);
+            try (RandomAccessFile written = new RandomAccessFile(path.toFile(), "r")) {
+                byte[] bytes = new byte[Math.toIntExact(written.length() - position)];
+                written.seek(position);
+                written.readFully(bytes);
                 return new String(bytes, StandardCharsets.UTF_8);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -3,6 +3,7 @@ package dev.highlander.guide;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.testlog.LogOfFailures;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ class ChoosingGuideTest {
                         System.getProperty("java.class.path"),
                         AnyLocks.class.getName(),
                         "files")
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(LogOfFailures.ofChild())
                 .start();
         try (BufferedReader output = relay.inputReader(UTF_8)) {
             assertThat(output.readLine()).isEqualTo("relaying mail");

@@ -1,6 +1,7 @@
 package dev.highlander.lock;
 
 import dev.highlander.testkit.ManualTime;
+import dev.highlander.testlog.LogOfFailures;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -64,7 +65,7 @@ public final class OtherProcess implements AutoCloseable {
                         mode,
                         directory.toString(),
                         key)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(LogOfFailures.ofChild())
                 .start());
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.postgres.internal.certificate.LifelineProof;
 import dev.highlander.postgres.internal.certificate.LifelineVisitor;
+import dev.highlander.testlog.LogOfFailures;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -260,7 +261,7 @@ class LifelineTest {
                         System.getProperty("java.class.path"),
                         Listener.class.getName(),
                         run.hex())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(LogOfFailures.ofChild())
                 .start();
         ProcessHandle child = null;
         try (BufferedReader out =

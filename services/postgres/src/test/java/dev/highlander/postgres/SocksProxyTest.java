@@ -3,6 +3,7 @@ package dev.highlander.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.testlog.LogOfFailures;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,8 +47,8 @@ final class SocksProxyTest {
                             System.getProperty("java.class.path"),
                             Node.class.getName(),
                             server.url().replaceFirst("//[^/]*/", "//known-to-the-proxy.invalid/"))
-                    .redirectOutput(ProcessBuilder.Redirect.INHERIT)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .redirectOutput(LogOfFailures.ofChild())
+                    .redirectError(LogOfFailures.ofChild())
                     .start();
             try {
                 assertThat(node.waitFor(120, TimeUnit.SECONDS)).isTrue();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.testlog.LogOfFailures;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,7 +56,7 @@ final class ReadmeTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         program)
-                .redirectError(ProcessBuilder.Redirect.INHERIT);
+                .redirectError(LogOfFailures.ofChild());
         java.environment().put("DATABASE_URL", PostgresServer.shared(18).url());
 
         Process relay = java.start();

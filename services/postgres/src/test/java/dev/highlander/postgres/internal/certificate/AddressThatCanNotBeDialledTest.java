@@ -8,6 +8,7 @@ import dev.highlander.postgres.Lifeline;
 import dev.highlander.postgres.ListenAddress;
 import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.RunId;
+import dev.highlander.testlog.LogOfFailures;
 import dev.highlander.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +51,7 @@ class AddressThatCanNotBeDialledTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         Asks.class.getName())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(LogOfFailures.ofChild())
                 .start();
         try {
             assertThat(process.waitFor(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))

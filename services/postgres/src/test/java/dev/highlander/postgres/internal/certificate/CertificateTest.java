@@ -14,6 +14,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.testlog.LogOfFailures;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -89,7 +90,7 @@ class CertificateTest {
                         server.url(),
                         namespace,
                         kind)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(LogOfFailures.ofChild())
                 .start();
         said = new BufferedReader(new InputStreamReader(other.getInputStream(), StandardCharsets.UTF_8));
         for (String line = said.readLine(); !"RUNNING".equals(line); line = said.readLine()) {

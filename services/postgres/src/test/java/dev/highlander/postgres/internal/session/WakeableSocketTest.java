@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testlog.LogOfFailures;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -188,7 +189,7 @@ class WakeableSocketTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         LastFile.class.getName())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(LogOfFailures.ofChild())
                 .start();
         try {
             assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();

@@ -58,7 +58,8 @@ final class SingletonBeans {
         ClusterSingleton onBean = annotations.onBean();
         if (onBean != null && !annotations.scheduled().isEmpty()) {
             requireOne(name, annotations.origin());
-            children.ofSchedule(name, annotations.origin(), annotations.scheduled(), onBean).ifPresent(found::add);
+            children.ofSchedule(name, annotations.origin(), annotations.scheduled(), onBean)
+                    .ifPresent(found::add);
         } else if (onBean != null || ChildSpec.class.isAssignableFrom(annotations.type())) {
             requireOne(name, annotations.origin());
             warnOfRefresh(name, annotations.origin());
