@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.singleton;
 import dev.highlander.TermTask;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.scheduled.Schedule;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Task;

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.singleton;
 import dev.highlander.Highlander;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.scheduled.Schedule;
 import dev.highlander.supervisor.ChildSpec;
 import java.lang.System.Logger.Level;

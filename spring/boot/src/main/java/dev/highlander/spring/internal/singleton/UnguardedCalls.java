@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.singleton;
 
+import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.scheduled.Schedule;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -23,8 +24,8 @@ import org.springframework.context.Lifecycle;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.MergedAnnotation;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
