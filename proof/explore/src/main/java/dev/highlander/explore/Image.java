@@ -126,7 +126,7 @@ public abstract class Image {
                 });
     }
 
-    /** Writes an object elsewhere. */
+    /** Returns the bytes of an object without adding them to the image. */
     private byte[] cut(@Nullable Object value) {
         int from = length;
         any(value);

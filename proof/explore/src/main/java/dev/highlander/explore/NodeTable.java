@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
  * @param <V> what others need to know of a node in a state
  */
 public final class NodeTable<N, E, O, V> {
-    /** The nodes. */
+    /** Creates, drives and describes the real nodes. */
     public interface Model<N, E, O, V> {
-        /** A new node. Each of the first ones may be of another kind. */
+        /** Creates a node in one of the first states. Each first state may be another kind of node. */
         N create(int first);
 
         /** Lets something happen to a node, and returns what it does. */
         O on(N node, E event);
 
-        /** The facts about it that others need to know. */
+        /** Returns the facts about a node that others need to know. */
         V view(N node);
 
-        /** Its state. Two nodes with equal images continue alike. */
+        /** Returns the state of a node. Two nodes with equal images continue alike. */
         byte[] image(N node);
     }
 
@@ -64,7 +64,7 @@ public final class NodeTable<N, E, O, V> {
         return views.size();
     }
 
-    /** The facts about a node in that state that others need to know. */
+    /** Returns the view of a node in the given state. */
     public V view(int state) {
         return views.get(state);
     }
@@ -74,7 +74,7 @@ public final class NodeTable<N, E, O, V> {
         return recreate(state, histories.get(state));
     }
 
-    /** What a node in that state does at an event. */
+    /** Returns the step that a node in the given state makes at an event. */
     public Step<O> step(int state, E event) {
         Step<O> known = steps.get(state).get(event);
         if (known != null) {
@@ -108,7 +108,7 @@ public final class NodeTable<N, E, O, V> {
         }
         N node = model.create(first);
         for (E event : eventsOf(last)) {
-            O unused = model.on(node, event);
+            model.on(node, event);
         }
         return node;
     }

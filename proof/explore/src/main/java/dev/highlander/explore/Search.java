@@ -23,10 +23,10 @@ public final class Search<S> {
         /** The state in which everything begins. */
         S first();
 
-        /** Brings each state that may follow. */
+        /** Passes each state that may follow {@code from} to {@code next}. */
         void next(S from, Next<S> next);
 
-        /** 64 bits that are equal for states that continue alike. */
+        /** Returns 64 bits that are equal for states that continue alike. */
         long print(S state);
     }
 
@@ -119,7 +119,7 @@ public final class Search<S> {
 
     private Result run() {
         long began = System.nanoTime();
-        boolean unused = meet(world.first(), -1, 0);
+        meet(world.first(), -1, 0);
         int depth = 0;
         int lastOfLayer = 0;
         for (int present = 0; !frontier.isEmpty() && violation == null; present++) {
@@ -156,7 +156,7 @@ public final class Search<S> {
             return false;
         }
         prints[at] = print;
-        int unused = remember(parent, move);
+        remember(parent, move);
         frontier.add(state);
         if (states > prints.length / 5 * 3) {
             long[] larger = new long[2 * prints.length];

@@ -20,7 +20,7 @@ import org.jgroups.util.UUID;
  */
 final class ExclusionRehearsal {
     private static final String NAME = "highlander-rehearsal";
-    /** Nothing waits for so long, and no timer fires meanwhile. */
+    /** Outlasts the rehearsal, so that no timer fires during it. */
     private static final Duration LONG = Duration.ofSeconds(10);
 
     private static final Timings TIMINGS =
@@ -46,7 +46,7 @@ final class ExclusionRehearsal {
             membership.getDownProtocol().down(new Event(Event.CONNECT, NAME));
             membership.installView(View.create(dead, 1, dead, self));
             // Opens a connection, which ends with the member.
-            Object unused = membership.getDownProtocol().down(new EmptyMessage(dead));
+            membership.getDownProtocol().down(new EmptyMessage(dead));
             check.exclude(dead, membership);
             return membership.view();
         } finally {

@@ -28,12 +28,12 @@ import java.util.concurrent.locks.LockSupport;
 final class TakeoverRehearsal {
     private static final AtomicBoolean DONE = new AtomicBoolean();
     private static final String NAME = "highlander-rehearsal";
-    /** Most applications have started by then, and most nodes have joined. */
+    /** Delays the {@link ExclusionRehearsal} until most applications have started and most nodes have joined. */
     private static final long DELAY_NANOS = 3_000_000_000L;
-    /** Once for each kind of takeover. Enough rounds for the JVM to compile the code would make each start more expensive. */
+    /** Each kind of takeover runs once. Enough rounds for the JVM to compile the code would make each start more expensive. */
     private static final int TIMES = 2;
 
-    /** Enough for all answers of the two members. */
+    /** The two members have exchanged all their messages after this many rounds. */
     private static final int ROUNDS = 5;
 
     private static final ClusterSettings SETTINGS = new ClusterSettings(Lease.DEFAULT, 0, 0);
@@ -62,13 +62,13 @@ final class TakeoverRehearsal {
     /** Runs once in a JVM, on a thread of its own, and not with the clocks of a test. */
     static void once(Time time) {
         if (time == Time.system() && !DONE.getAndSet(true)) {
-            var unused = time.fork(NAME, () -> {
+            time.fork(NAME, () -> {
                 try {
                     TakeoverRehearsal rehearsal = new TakeoverRehearsal(time);
-                    int unusedToo = rehearsal.run();
-                    var unusedAsWell = rehearsal.grant();
+                    rehearsal.run();
+                    var unused = rehearsal.grant();
                     LockSupport.parkNanos(DELAY_NANOS);
-                    var unusedFinally = ExclusionRehearsal.run();
+                    ExclusionRehearsal.run();
                 } catch (Exception | OutOfMemoryError | LinkageError e) {
                     // The application has ended meanwhile, or has no memory left, or has another version of JGroups.
                     // Nothing depends on the rehearsal.
@@ -86,7 +86,7 @@ final class TakeoverRehearsal {
         return times;
     }
 
-    /** Lets a claimant have a key, which gives it back. Returns at once. The future completes after that. */
+    /** Grants a key to a claimant that releases it. Returns at once, with a future that completes after the release. */
     CompletableFuture<Long> grant() {
         Agenda agenda = time.agenda(NAME);
         CompletableFuture<Long> released = new CompletableFuture<>();
@@ -120,7 +120,7 @@ final class TakeoverRehearsal {
             }
         }
         if (clean) {
-            var unused = second.on(heard(first.on(List.of(new Event.Closed()), now()), FIRST), now());
+            second.on(heard(first.on(List.of(new Event.Closed()), now()), FIRST), now());
         } else {
             ClusterView alone = new ClusterView(new ViewId(2, SECOND), List.of(SECOND));
             isHeldBySecond = isGranted(second.on(List.of(new Event.Installed(SECOND, alone)), now()));

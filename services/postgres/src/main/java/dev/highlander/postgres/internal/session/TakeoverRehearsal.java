@@ -42,7 +42,7 @@ import org.postgresql.core.Notification;
 final class TakeoverRehearsal implements Claimant {
     private static final AtomicBoolean DONE = new AtomicBoolean();
     private static final String NAME = "highlander-rehearsal";
-    /** Enough that the JVM compiles the code. */
+    /** The JVM compiles the code after this many takeovers. */
     private static final int TIMES = 50;
 
     private static final InetSocketAddress HERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
@@ -66,15 +66,15 @@ final class TakeoverRehearsal implements Claimant {
         this.conversation = new Conversation(Lease.DEFAULT, time, protocol, this::release, () -> {});
     }
 
-    /** On a thread of its own, in the first call of this JVM; not by clocks that a test turns. */
+    /** Runs once in a JVM, on a thread of its own, and not with the clocks of a test. */
     static void once(Time time, boolean listens) {
         if (time == Time.system() && !DONE.getAndSet(true)) {
-            var unused = time.fork(NAME, () -> {
+            time.fork(NAME, () -> {
                 try {
                     TakeoverRehearsal rehearsal = new TakeoverRehearsal(time, listens);
-                    boolean unusedToo = rehearsal.certify();
-                    int unusedAsWell = rehearsal.run();
-                    Condition unusedCondition = rehearsal.close();
+                    rehearsal.certify();
+                    rehearsal.run();
+                    rehearsal.close();
                 } catch (RefusedException e) {
                     throw new IllegalStateException("Nobody is there to refuse anything.", e);
                 } catch (OutOfMemoryError | LinkageError e) {
