@@ -30,14 +30,21 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
      * @param asker who asks, for people who wonder why nothing runs
      * @param answers how long an answer may take
      * @throws IllegalStateException if the lock service can't be reached
+     * @deprecated This was public for the command line only. Use {@link Highlander#drain} or {@link Highlander#pause(String)}.
      */
+    @Deprecated(since = "0.3.0")
     public static Compliance begin(
             Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
             throws InterruptedException {
         return Requester.begin(nodes, notes, kind, name, asker, answers);
     }
 
-    /** Ends a standstill. The rest is as with {@link #begin}. */
+    /**
+     * Ends a standstill. The rest is as with {@link #begin}.
+     *
+     * @deprecated This was public for the command line only. Use {@link Highlander#undrain} or {@link Highlander#resume(String)}.
+     */
+    @Deprecated(since = "0.3.0")
     public static Compliance end(
             Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
             throws InterruptedException {

@@ -36,7 +36,9 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      * answers, which is before the child has stopped.
      *
      * @param asker who asks, for the log of that node
+     * @deprecated This was public for the command line only. Use {@link Highlander#stepDown(Key)}.
      */
+    @Deprecated(since = "0.3.0")
     public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
             throws InterruptedException {
         return Requester.stepDown(nodes, key, asker, patience);
@@ -47,7 +49,9 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      * the key.
      *
      * @param asker who asks, for the logs of the others
+     * @deprecated This was public for the command line only. Use {@link Highlander#move(Key, String)}.
      */
+    @Deprecated(since = "0.3.0")
     public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
             throws InterruptedException {
         return Requester.move(nodes, key, to, asker, patience);

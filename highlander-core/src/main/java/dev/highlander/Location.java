@@ -17,7 +17,9 @@ public interface Location {
      * Asks the nodes once who has {@code key}, for a program that is no node itself. Blocks until the holder answers.
      *
      * @return empty if nobody answers within {@code patience}: nobody has the key, or a node of an earlier version
+     * @deprecated This was public for the command line only. Use {@link Highlander#locate(Key)}.
      */
+    @Deprecated(since = "0.3.0")
     static Optional<Location> ask(Messages nodes, Key key, Duration patience) throws InterruptedException {
         return Requester.locate(nodes, key, patience);
     }

@@ -32,12 +32,22 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
         MoveMessage.checkName(kind, name);
     }
 
-    /** Reads those that a lock service remembers in its {@linkplain dev.highlander.lock.Notes notes}. */
+    /**
+     * Reads those that a lock service remembers in its {@linkplain dev.highlander.lock.Notes notes}.
+     *
+     * @deprecated This was public for the command line only. Use {@link Status#standstills()}.
+     */
+    @Deprecated(since = "0.3.0")
     public static List<Standstill> ofNotes(Map<String, String> notes) {
         return Requester.standstillsIn(notes);
     }
 
-    /** Asks all nodes for those that they obey, and returns what was heard when {@code patience} is over. */
+    /**
+     * Asks all nodes for those that they obey, and returns what was heard when {@code patience} is over.
+     *
+     * @deprecated This was public for the command line only. Use {@link Status#standstills()}.
+     */
+    @Deprecated(since = "0.3.0")
     public static List<Standstill> ask(Messages nodes, Duration patience) throws InterruptedException {
         return Requester.standstills(nodes, patience);
     }

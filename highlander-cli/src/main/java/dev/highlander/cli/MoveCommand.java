@@ -4,6 +4,7 @@ import dev.highlander.Handover;
 import dev.highlander.Handover.Outcome;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.util.List;
@@ -46,7 +47,7 @@ final class MoveCommand extends HandoverCommand {
 
     @Override
     Handover ask(Messages nodes, Key wanted, String asker) throws InterruptedException {
-        return Handover.move(nodes, wanted, target(), asker, PATIENCE);
+        return Requester.move(nodes, wanted, target(), asker, PATIENCE);
     }
 
     @Override

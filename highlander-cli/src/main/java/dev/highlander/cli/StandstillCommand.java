@@ -7,6 +7,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.StatusSource;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.lock.Key;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -107,8 +108,8 @@ abstract class StandstillCommand extends RequestCommand {
     private Compliance ask(Place place, String name) throws InterruptedException {
         try {
             return place.talk((nodes, notes, patience) -> begins
-                    ? Compliance.begin(nodes, notes, kind, name, asker(), patience)
-                    : Compliance.end(nodes, notes, kind, name, asker(), patience));
+                    ? Requester.begin(nodes, notes, kind, name, asker(), patience)
+                    : Requester.end(nodes, notes, kind, name, asker(), patience));
         } catch (IllegalStateException e) {
             throw new FailedException(ExitStatus.UNAVAILABLE, String.valueOf(e.getMessage()));
         }

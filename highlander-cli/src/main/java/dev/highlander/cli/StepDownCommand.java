@@ -2,6 +2,7 @@ package dev.highlander.cli;
 
 import dev.highlander.Handover;
 import dev.highlander.Handover.Outcome;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.util.List;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Command;
 final class StepDownCommand extends HandoverCommand {
     @Override
     Handover ask(Messages nodes, Key wanted, String asker) throws InterruptedException {
-        return Handover.stepDown(nodes, wanted, asker, PATIENCE);
+        return Requester.stepDown(nodes, wanted, asker, PATIENCE);
     }
 
     @Override

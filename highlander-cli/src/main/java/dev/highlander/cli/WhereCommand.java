@@ -7,6 +7,7 @@ import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.StatusSource;
 import dev.highlander.cli.report.StatusText;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.lock.Key;
 import java.net.URI;
 import java.util.List;
@@ -62,7 +63,7 @@ final class WhereCommand extends PlaceCommand {
             return none("no node holds the key " + PrintableText.of(wanted.toString()) + " in the namespace "
                     + where.namespace().name());
         }
-        Optional<Location> location = place.talk((nodes, notes, patience) -> Location.ask(nodes, wanted, patience));
+        Optional<Location> location = place.talk((nodes, notes, patience) -> Requester.locate(nodes, wanted, patience));
         Optional<String> address = location.flatMap(Location::address).map(URI::toString);
         if (!onlyAddress) {
             List<StatusSource.Row> rows = List.of(completed(holder.get(), location, address));

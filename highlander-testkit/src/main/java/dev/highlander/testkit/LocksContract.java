@@ -659,8 +659,7 @@ public abstract class LocksContract {
     @Test
     void a_singleton_moves_to_the_node_that_is_named() throws Exception {
         Locks a = open("a");
-        Messages nodes = a.messages().orElse(null);
-        Assumptions.assumeTrue(nodes != null, "this service has no messages");
+        Assumptions.assumeTrue(a.messages().isPresent(), "this service has no messages");
         Locks b = open("b");
         Key key = key("moved");
         ChildSpec child = ChildSpec.service("moved", () -> () -> {});
@@ -670,7 +669,7 @@ public abstract class LocksContract {
                 Handover last;
                 long end = System.nanoTime() + patience().toNanos();
                 do { // asks again while the second node is not connected yet
-                    last = Handover.move(nodes, key, b.node().name(), "a test", patience());
+                    last = with(a).move(key, b.node().name());
                 } while (last.outcome() == Handover.Outcome.NOT_WAITING && System.nanoTime() < end);
 
                 assertThat(last.outcome()).as("%s", last).isEqualTo(Handover.Outcome.DONE);

@@ -30,10 +30,10 @@ public final class StatusReader {
     public static List<Standstill> standstills(LockService service) throws InterruptedException {
         Optional<Map<String, String>> notes = service.notes();
         if (notes.isPresent()) {
-            return Standstill.ofNotes(notes.get());
+            return Requester.standstillsIn(notes.get());
         }
         try {
-            return service.visit((nodes, noNotes, patience) -> Standstill.ask(nodes, PATIENCE));
+            return service.visit((nodes, noNotes, patience) -> Requester.standstills(nodes, PATIENCE));
         } catch (UnsupportedOperationException e) {
             return List.of(); // No node can have been told of one.
         } catch (LocksUnavailableException e) {
@@ -48,9 +48,9 @@ public final class StatusReader {
     public static List<Standstill> standstills(Locks locks) throws InterruptedException {
         Optional<Map<String, String>> notes = Visitors.notes(locks);
         if (notes.isPresent()) {
-            return Standstill.ofNotes(notes.get());
+            return Requester.standstillsIn(notes.get());
         }
-        return locks.messages().isEmpty() ? List.of() : Standstill.ask(Visitors.messages(locks), PATIENCE);
+        return locks.messages().isEmpty() ? List.of() : Requester.standstills(Visitors.messages(locks), PATIENCE);
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Compliance;
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class Hints implements AutoCloseable {
 
     private void begin(Kind kind, String name) throws InterruptedException {
         Compliance done =
-                Compliance.begin(locks.messages().orElseThrow(), locks.notes(), kind, name, "anna", Duration.ZERO);
+                Requester.begin(locks.messages().orElseThrow(), locks.notes(), kind, name, "anna", Duration.ZERO);
         assertThat(done.lasting()).as("the lock service keeps notes").isTrue();
     }
 
@@ -81,7 +82,7 @@ final class Hints implements AutoCloseable {
         Subscription listening = locks.notes().orElseThrow().listen(notes::complete);
         try {
             Instant since = Instant.ofEpochMilli(SINCE);
-            assertThat(Standstill.ofNotes(notes.get(PATIENCE_SECONDS, TimeUnit.SECONDS)))
+            assertThat(Requester.standstillsIn(notes.get(PATIENCE_SECONDS, TimeUnit.SECONDS)))
                     .containsExactlyInAnyOrder(
                             new Standstill(Kind.NODE, "web-1", "anna", since, true),
                             new Standstill(Kind.KEY, "mail relay", "anna", since, true));

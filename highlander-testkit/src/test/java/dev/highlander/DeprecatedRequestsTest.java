@@ -1,0 +1,104 @@
+package dev.highlander;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.Handover.Outcome;
+import dev.highlander.Standstill.Kind;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Notes;
+import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.ChildSpec;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The static methods that 0.2.0 released for the command line still reach the nodes. */
+@SuppressWarnings("deprecation")
+@Tag("thorough")
+class DeprecatedRequestsTest extends NodesOfOneMachine {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Key RELAY = Key.of("relay");
+
+    private Singleton first;
+    private Messages messages;
+    private Optional<Notes> notes;
+
+    @BeforeEach
+    void start() throws InterruptedException {
+        first = relay("a");
+        assertThat(first.awaitRunning(PATIENCE)).isTrue();
+        messages = opened.get(0).messages().orElseThrow();
+        notes = opened.get(0).notes();
+    }
+
+    private Singleton relay(String node) {
+        return node(node).start(ChildSpec.service("relay", () -> () -> {}));
+    }
+
+    /** Asks again if the machine is so busy that a node has not answered in time. */
+    private static <T> T ask(Callable<T> request, Predicate<T> isDone) throws Exception {
+        T last = request.call();
+        for (long end = System.nanoTime() + PATIENCE.toNanos(); !isDone.test(last) && System.nanoTime() < end; ) {
+            last = request.call();
+        }
+        return last;
+    }
+
+    @Test
+    void a_key_is_located_moved_and_given_up() throws Exception {
+        Singleton second = relay("b");
+        Predicate<Handover> isDone = handover -> handover.outcome() == Outcome.DONE;
+
+        assertThat(Location.ask(messages, RELAY, PATIENCE).flatMap(Location::node))
+                .contains("a");
+        assertThat(ask(() -> Handover.move(messages, RELAY, "b", "anna", PATIENCE), isDone)
+                        .node())
+                .contains("b");
+        assertThat(second.awaitRunning(PATIENCE)).isTrue();
+        assertThat(ask(() -> Handover.stepDown(messages, RELAY, "anna", PATIENCE), isDone)
+                        .node())
+                .contains("b");
+    }
+
+    @Test
+    void a_pause_begins_is_listed_and_ends() throws Exception {
+        Compliance begun = ask(
+                () -> Compliance.begin(messages, notes, Kind.KEY, "relay", "anna", Duration.ofSeconds(1)),
+                compliance -> !compliance.nodes().isEmpty());
+
+        assertThat(begun.nodes()).containsExactly("a");
+        assertThat(ask(() -> Standstill.ask(messages, Duration.ofSeconds(1)), heard -> !heard.isEmpty()))
+                .extracting(Standstill::asker)
+                .containsOnly("anna");
+        assertThat(Standstill.ofNotes(storedNotes()))
+                .extracting(Standstill::name)
+                .containsExactly("relay");
+
+        Compliance ended = ask(
+                () -> Compliance.end(messages, notes, Kind.KEY, "relay", "anna", Duration.ofSeconds(1)),
+                compliance -> !compliance.nodes().isEmpty());
+
+        assertThat(ended.nodes()).containsExactly("a");
+        assertThat(first.awaitRunning(PATIENCE)).isTrue();
+    }
+
+    private Map<String, String> storedNotes() throws Exception {
+        node("reader");
+        CompletableFuture<Map<String, String>> stored = new CompletableFuture<>();
+        Subscription reading =
+                opened.get(opened.size() - 1).notes().orElseThrow().listen(stored::complete);
+        try {
+            return stored.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        } finally {
+            reading.close();
+        }
+    }
+}
