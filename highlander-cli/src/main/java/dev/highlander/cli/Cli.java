@@ -34,7 +34,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Reads a command line and does what it says; whatever is wrong with it is told in one paragraph. */
+/** Parses a command line and runs its command. Reports each mistake in one paragraph. */
 final class Cli {
     private static final String OPTIONS =
             "Options; --lease 30s, say, is also the variable HIGHLANDER_LEASE=30s, and the line lease=30s in the%n"
@@ -56,7 +56,7 @@ final class Cli {
         this(environment, out, err, null);
     }
 
-    /** {@code config} is the configuration file that is read if it is there and no other is given. */
+    /** {@code config} is the default configuration file. It need not exist. */
     Cli(Map<String, String> environment, PrintStream out, PrintStream err, @Nullable Path config) {
         this.environment = environment;
         this.config = config;
@@ -79,7 +79,7 @@ final class Cli {
         commands.put("prepare", () -> new PrepareCommand(environment));
     }
 
-    /** What it takes to read a line: the command that it names, since to look at all of them takes a tenth of a second. */
+    /** Builds a parser for only the command that the line names, because inspecting all commands takes 0.1 s. */
     private CommandLine commandsFor(String... args) {
         boolean named = args.length > 0 && commands.containsKey(args[0]);
         return described(named ? Set.of(args[0]) : commands.keySet());
@@ -99,8 +99,8 @@ final class Cli {
         Converters.register(root);
         root.setOut(writer(out))
                 .setErr(writer(err))
-                .setStopAtPositional(true) // what follows belongs to the command that is run
-                .setExpandAtFiles(false) // and an argument of it may begin with @
+                .setStopAtPositional(true) // The remaining words belong to the user's command.
+                .setExpandAtFiles(false) // Its arguments may begin with @.
                 .setUsageHelpAutoWidth(false)
                 .setUsageHelpWidth(100)
                 .setExecutionStrategy(this::complete)
@@ -134,7 +134,7 @@ final class Cli {
         }
     }
 
-    /** From help and completion. */
+    /** Hides options from the help and from completion. */
     private static void hide(CommandSpec command, Set<String> names) {
         for (OptionSpec option : List.copyOf(command.options())) {
             if (names.contains(Settings.name(option))) {
@@ -154,7 +154,7 @@ final class Cli {
         return commandsFor(line).execute(line);
     }
 
-    /** Complains, in the format that {@code args} ask for. */
+    /** Prints an error in the log format that {@code args} ask for. */
     int refuse(String why, String... args) {
         format = presumedFormat(List.of(args));
         tell("ERROR", why);
@@ -166,7 +166,7 @@ final class Cli {
         return args.length == 1 ? new String[] {"--help"} : new String[] {args[1], "--help"};
     }
 
-    /** What can be known of it before the command line is understood; for complaints about that. */
+    /** Guesses the log format from the raw words, for errors that occur before parsing has succeeded. */
     private LogFormat presumedFormat(List<String> args) {
         int end = args.indexOf("--");
         List<String> own = end < 0 ? args : args.subList(0, end);
@@ -178,7 +178,7 @@ final class Cli {
         return wanted ? LogFormat.JSON : LogFormat.TEXT;
     }
 
-    /** What would be run, for tests: the options have their values then. */
+    /** Parses a line without running it, so that tests can read the values of its options. */
     ParseResult parse(String... args) {
         return completed(commandsFor(args).parseArgs(args));
     }
@@ -188,12 +188,12 @@ final class Cli {
         return described(commands.keySet());
     }
 
-    /** With what variables and the file say of the options that are not on the command line, runs the command. */
+    /** Fills in missing options from variables and the configuration file, and runs the command. */
     private int complete(ParseResult parsed) {
         return new RunLast().execute(completed(parsed));
     }
 
-    /** Read again, now that it is known to be right in itself: what is wrong then, is not on the command line. */
+    /** Parses the line again with those options added. The line alone was valid, so any error is in a variable or the file. */
     private ParseResult completed(ParseResult parsed) {
         ParseResult given = parsed.subcommand();
         if (given == null || given.isUsageHelpRequested() || given.isVersionHelpRequested()) {
@@ -251,7 +251,7 @@ final class Cli {
         return ExitStatus.USAGE;
     }
 
-    /** What picocli believes to be on the command line may be from elsewhere. */
+    /** Names the true source of a wrong value, because picocli takes variables and the file for part of the command line. */
     private String withOrigin(ParameterException e) {
         String message = String.valueOf(e.getMessage()).strip();
         if (e.getArgSpec() instanceof OptionSpec option) {

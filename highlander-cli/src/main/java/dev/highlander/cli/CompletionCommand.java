@@ -16,7 +16,7 @@ final class CompletionCommand implements Callable<Integer> {
     private final PrintStream out;
     private final Supplier<CommandLine> commands;
 
-    /** @param commands all of them */
+    /** {@code commands} has all subcommands and their options. */
     CompletionCommand(PrintStream out, Supplier<CommandLine> commands) {
         this.out = out;
         this.commands = commands;
@@ -25,7 +25,7 @@ final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         String script = AutoComplete.bash("highlander", commands.get());
-        out.print(script.replaceFirst("^#!.*\n", "")); // shells read it, and nobody executes it
+        out.print(script.replaceFirst("^#!.*\n", "")); // Shells source the script, so it needs no #! line.
         return ExitStatus.OK;
     }
 }

@@ -13,20 +13,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** Asks nodes to hand a key over, and tells what came of it. */
+/** Asks nodes to hand a key over, and prints the result. */
 abstract class HandoverCommand extends RequestCommand {
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
     private @Nullable Key key;
 
-    /** {@code asker} is for the logs of the nodes. */
+    /** Sends the request. {@code asker} appears in the logs of the nodes. */
     abstract Handover ask(Messages nodes, Key wanted, String asker) throws InterruptedException;
 
-    /** Says what was done, by or for {@code node}. */
+    /** Returns the message for a handover by or to {@code node}. */
     abstract String done(String wanted, String node);
 
-    /** Says why it was not done. {@code known} are the nodes that hold the key or wait for it. */
+    /** Returns the message for a handover that failed. {@code known} are the nodes that hold the key or wait for it. */
     abstract String notDone(String wanted, Outcome why, List<String> known);
 
     @Override

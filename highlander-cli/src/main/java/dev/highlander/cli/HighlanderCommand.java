@@ -4,7 +4,7 @@ import dev.highlander.cli.input.FailedException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** What there is before a subcommand is named. */
+/** The top-level command, which only has help and subcommands. */
 @Command(
         name = "highlander",
         synopsisSubcommandLabel = "COMMAND",

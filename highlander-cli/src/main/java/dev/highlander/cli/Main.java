@@ -4,9 +4,9 @@ import dev.highlander.cli.log.LogSetup;
 import dev.highlander.cli.log.Logging;
 import java.nio.file.Path;
 
-/** Where the JVM begins. */
+/** The entry point of the command. */
 public final class Main {
-    /** Of this machine. */
+    /** The default configuration file of this machine. */
     private static final Path CONFIG = Path.of("/etc/highlander/config");
 
     private Main() {}
@@ -17,7 +17,7 @@ public final class Main {
         int status = MisreadWords.find(System.getenv(), args)
                 .map(why -> cli.refuse(why, args))
                 .orElseGet(() -> cli.run(args));
-        System.out.flush(); // not standard error, which has nothing left, and for which a writer may still wait
+        System.out.flush(); // Standard error is not flushed: it has no buffer, and a blocked writer may hold its lock.
         LogSetup.end();
         System.exit(status);
     }

@@ -12,7 +12,7 @@ final class ManCommand implements Callable<Integer> {
     private final PrintStream out;
     private final Supplier<CommandLine> commands;
 
-    /** @param commands all of them */
+    /** {@code commands} has all subcommands and their options. */
     ManCommand(PrintStream out, Supplier<CommandLine> commands) {
         this.out = out;
         this.commands = commands;

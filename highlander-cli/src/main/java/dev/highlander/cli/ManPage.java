@@ -13,10 +13,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The manual page, in the language of {@code man}, made of what the help texts are made of. */
+/** Writes the manual page in roff, from the same descriptions as the help texts. */
 final class ManPage {
     private final StringBuilder page = new StringBuilder();
-    /** By names and description, with the command that they were explained at. */
+    /** Maps the names and description of each option to the command under which it is explained. */
     private final Map<String, String> explained = new HashMap<>();
 
     private ManPage() {}
@@ -78,7 +78,7 @@ final class ManPage {
         return own.length > 0 ? own : new String[] {"highlander " + command.name() + " [OPTIONS]"};
     }
 
-    /** Each is explained once: the commands have most of them in common. */
+    /** Explains each option only once, because the commands share most options. */
     private void options(CommandSpec command) {
         Map<String, List<String>> before = new LinkedHashMap<>();
         command.options().stream()
@@ -167,7 +167,7 @@ final class ManPage {
                 .append('\n');
     }
 
-    /** As picocli has them, {@code %n} and {@code %%} are for a formatter. */
+    /** Resolves {@code %n} and {@code %%}, because picocli's descriptions are format strings. */
     private static String oneLine(String... texts) {
         return List.of(texts).stream()
                 .map(text -> String.format(text).strip())

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds words that Java has read as others. It replaces characters that do not belong to the locale, and all beyond ASCII
- * where the locale is not installed. A key would be another one then, and the command would get other words.
+ * Finds arguments that Java has decoded wrongly. Java replaces characters that do not belong to the locale, and all beyond ASCII
+ * where the locale is not installed. The key would then change, and so would the command's arguments.
  */
 final class MisreadWords {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -45,7 +45,7 @@ final class MisreadWords {
             given = List.of(
                     Files.readString(COMMAND_LINE, StandardCharsets.ISO_8859_1).split("\0", -1));
         } catch (IOException e) {
-            return Optional.empty(); // not on this system
+            return Optional.empty(); // This system has no /proc.
         }
         Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
         int first = given.size() - 1 - words.length; // there is a NUL behind the last one, too

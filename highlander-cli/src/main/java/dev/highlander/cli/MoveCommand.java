@@ -41,7 +41,7 @@ final class MoveCommand extends HandoverCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        String unused = target();
+        target(); // fails early if --to is missing
         return super.call();
     }
 

@@ -32,7 +32,7 @@ abstract class PlaceCommand implements Callable<Integer> {
         return where.place(environment);
     }
 
-    /** Writes to standard error what is not the answer itself. */
+    /** Writes a remark to standard error, so that standard output has only the answer. */
     final void tell(String level, String text) {
         err.println(logging.format().line(level, text, Map.of()));
     }

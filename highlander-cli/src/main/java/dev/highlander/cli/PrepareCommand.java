@@ -1,8 +1,8 @@
 package dev.highlander.cli;
 
 import dev.highlander.cli.input.ExitStatus;
-import dev.highlander.lock.Condition.Phase;
 import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.spi.Visitors;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,14 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import picocli.CommandLine.Command;
 
 /**
- * {@code highlander prepare}. The launcher runs it in a JVM that writes an archive of its classes when it ends; so what
- * this does is load what other commands need, by being them for a moment, and by name where that takes a server.
+ * {@code highlander prepare}. The launcher runs it in a JVM that writes an archive of its classes when it ends. This
+ * command loads the classes of other commands: by running them briefly, or by name if they need a server.
  */
 @Command(
         name = "prepare",
@@ -38,7 +36,6 @@ import picocli.CommandLine.Command;
 final class PrepareCommand implements Callable<Integer> {
     private static final List<String> NEEDED = List.of(
             "dev/highlander/", "org/postgresql/core/", "org/postgresql/jdbc/", "org/postgresql/util/", "picocli/");
-    private static final long PATIENCE_SECONDS = 5;
 
     private final Map<String, String> environment;
 
@@ -76,19 +73,19 @@ final class PrepareCommand implements Callable<Integer> {
         try {
             Class.forName(name, false, PrepareCommand.class.getClassLoader());
         } catch (ClassNotFoundException | LinkageError e) {
-            // It needs a library that is not here, so nobody else will load it either.
+            // The class needs a library that is missing, so no command will load it either.
         }
     }
 
     private void be() throws IOException {
         Map<String, String> here = new HashMap<>(environment);
-        here.keySet().retainAll(Set.of("PATH", "HOME")); // nothing of it is an option
+        here.keySet().retainAll(Set.of("PATH", "HOME")); // No variable may act as an option here.
         Path directory = Files.createTempDirectory("highlander-prepare");
         try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream())) {
             Cli cli = new Cli(here, nowhere, nowhere);
-            var unusedToo = cli.commands(); // all of them, for the help
+            cli.commands(); // The help needs all commands.
             String place = directory.toString();
-            int unused = cli.run("run", "--key", "prepare", "--local", "--directory", place, "--", "true");
+            cli.run("run", "--key", "prepare", "--local", "--directory", place, "--", "true");
         } finally {
             File[] left = directory.toFile().listFiles();
             for (File file : left == null ? new File[0] : left) {
@@ -98,15 +95,10 @@ final class PrepareCommand implements Callable<Integer> {
         }
     }
 
-    /** As far as a session comes where nobody listens. */
+    /** Loads the classes of a Postgres session, up to its failed attempt to connect. */
     private static void connectToNobody() throws InterruptedException {
-        CountDownLatch failed = new CountDownLatch(1);
         try (PostgresLocks locks = PostgresLocks.connect("postgres://nobody@127.0.0.1:1/none")) {
-            var unused = locks.listen(condition -> failed.countDown());
-            if (locks.condition().phase() == Phase.CONNECTING
-                    && locks.condition().problem().isEmpty()) {
-                boolean unusedToo = failed.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            }
+            Visitors.firstCondition(locks);
         }
     }
 }

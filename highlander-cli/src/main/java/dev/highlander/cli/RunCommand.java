@@ -122,7 +122,7 @@ final class RunCommand extends PlaceCommand {
     @Override
     public Integer call() {
         logging.configure();
-        // Not left to picocli, which asks for what is missing before it complains of what is misspelt.
+        // Checked here, because picocli would report a missing option before a misspelt one.
         if (key == null) {
             throw FailedException.usage("There is no --key. Give --key KEY, the same on all nodes.");
         }
@@ -144,7 +144,7 @@ final class RunCommand extends PlaceCommand {
                 logging.format(),
                 Map.of("key", wanted.toString(), "node", node.name()));
         StatusServer server = http.open(narrator);
-        // In this order: it connects while the guard tries its tools.
+        // The locks open first, so that they connect while the guard tries its tools.
         Locks locks = place.open(node, lease);
         try {
             guards.start(launch, narrator);

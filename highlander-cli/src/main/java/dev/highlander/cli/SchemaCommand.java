@@ -86,7 +86,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             order = 80,
             description = "Read options from this file: a line name=value each, named as here without the dashes."
                     + " Default: /etc/highlander/config, if it is there.")
-    @SuppressWarnings("UnusedVariable") // it is read by its name, before the options are complete
+    @SuppressWarnings("UnusedVariable") // Settings reads it by name, before parsing is complete.
     private @Nullable Path config;
 
     SchemaCommand(PrintStream out) {
@@ -115,7 +115,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         return ExitStatus.OK;
     }
 
-    /** The namespace of a key is part of its name there, so that all have the same tables. */
+    /** All namespaces share the same tables, because a key's id there includes its namespace. */
     private String tables(String name) {
         for (String option : List.of("namespace", "schema", "grant-to")) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** Drains a node or pauses a key, or ends that, and tells who obeys. */
+/** Begins or ends a drain or a pause, and reports the nodes that obey. */
 abstract class StandstillCommand extends RequestCommand {
     private final Kind kind;
     private final boolean begins;
@@ -22,7 +22,7 @@ abstract class StandstillCommand extends RequestCommand {
 
     /**
      * @param begins false for a command that ends a standstill
-     * @param done tells the user what was done, behind the name
+     * @param done the words that follow the name in the message of success
      */
     private StandstillCommand(Kind kind, boolean begins, String done) {
         this.kind = kind;

@@ -79,7 +79,7 @@ final class StatusCommand extends PlaceCommand {
         List<StatusSource.Row> rows = source.read();
         List<Standstill> standstills = source.standstills();
         out.println(json ? StatusText.json(where.namespace(), rows, standstills) : StatusText.table(rows, standstills));
-        if (rows.isEmpty() && !json) { // rather a wrong key or namespace than nothing to see
+        if (rows.isEmpty() && !json) { // An empty table usually means a wrong key or namespace.
             tell("INFO", nobody() + ". Asked: " + place);
         }
         return key != null && rows.stream().noneMatch(row -> row.node().isPresent())
@@ -119,7 +119,7 @@ final class StatusCommand extends PlaceCommand {
         return Terminal.isStandardOutput(environment) ? StatusWatch.Form.SCREEN : StatusWatch.Form.LINES;
     }
 
-    /** The number of a text stands for it where the holder does not answer: a frozen one still holds it. */
+    /** Whether a row shows {@code wanted}. Postgres shows only a key's number if its holder does not answer. */
     static boolean isAbout(Key wanted, Namespace namespace, String shown) {
         return Key.parse(shown).normal().equals(wanted.normal())
                 || isNumberOf(wanted, namespace, shown)

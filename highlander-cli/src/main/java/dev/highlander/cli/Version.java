@@ -2,7 +2,7 @@ package dev.highlander.cli;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** What {@code --version} says. */
+/** Provides the text of {@code --version}. */
 final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 /**
  * A file of options, a line {@code name=value} each, as {@link Properties} reads them.
  *
- * @param path where it is
- * @param values by the names of options without their dashes
+ * @param path the file
+ * @param values its values, by the names of the options without dashes
  */
 record ConfigFile(Path path, Properties values) {
     private static final int MAX_BYTES = 1 << 20;
@@ -23,10 +23,10 @@ record ConfigFile(Path path, Properties values) {
     private static final Pattern COMMENT = Pattern.compile("\\s#");
 
     /**
-     * Reads it.
+     * Reads the file at {@code path}.
      *
-     * @param known the names that may be in it
-     * @throws FailedException if it can't be read, or has something else in it
+     * @param known the names that it may contain
+     * @throws FailedException if it can't be read, or contains anything else
      */
     static ConfigFile read(Path path, Set<String> known) {
         ConfigFile file = new ConfigFile(path, once(path));
@@ -49,7 +49,7 @@ record ConfigFile(Path path, Properties values) {
                 + why + ". Correct it, or give --config another one.");
     }
 
-    /** What has a meaning in files of other forms, and would be a part of the value here: of a key, it makes another key. */
+    /** Refuses syntax of other file formats, such as quotes. It would become part of the value, and so make another key. */
     private void refuseOtherForms(String text) {
         boolean goesOn = false;
         for (String line : text.lines().toList()) {

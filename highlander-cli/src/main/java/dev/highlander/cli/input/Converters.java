@@ -22,7 +22,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class Converters {
     private Converters() {}
 
-    /** Has the options of {@code commands} read by their types, unless they name a converter. */
+    /** Registers a converter for each type of option in {@code commands}. */
     public static void register(CommandLine commands) {
         register(commands, Key.class, Key::parse);
         register(commands, Namespace.class, Namespace::new);
@@ -44,12 +44,12 @@ public final class Converters {
         });
     }
 
-    /** Reads a value. The complaint of the library about a wrong one becomes the message. */
+    /** Reads a value. If the library refuses it, the library's message is shown. */
     public abstract static class Reader<T> implements ITypeConverter<T> {
         /**
-         * The value.
+         * Parses {@code text}.
          *
-         * @throws IllegalArgumentException if {@code text} is none
+         * @throws IllegalArgumentException if {@code text} is not a valid value
          */
         protected abstract T read(String text);
 

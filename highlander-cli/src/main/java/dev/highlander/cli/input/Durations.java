@@ -11,7 +11,7 @@ public final class Durations {
 
     private Durations() {}
 
-    /** What may also be {@code 0}, for no limit. */
+    /** Parses a time limit. {@code 0} means no limit. */
     static Duration parseLimit(String text) {
         return text.matches("0+(ms|s|m|h|)") ? Duration.ZERO : parse(text);
     }
@@ -39,7 +39,7 @@ public final class Durations {
     private static Duration multiply(String text, String digits, Duration unit) {
         try {
             Duration duration = unit.multipliedBy(Long.parseLong(digits));
-            long unused = duration.toNanos(); // all that takes a duration counts in these
+            long unused = duration.toNanos(); // Throws on overflow: the library counts in nanoseconds.
             return duration;
         } catch (NumberFormatException | ArithmeticException e) {
             throw new IllegalArgumentException(

@@ -1,30 +1,30 @@
 package dev.highlander.cli.input;
 
 /**
- * The exit statuses that are our own; every other one is the command's. They are those of {@code sysexits.h}, of
- * {@code timeout(1)} and of shells, so that they seldom collide with a command's, and are documented in the help texts.
+ * The exit statuses of highlander itself. Every other status is the command's. These follow {@code sysexits.h},
+ * {@code timeout(1)} and shells, so they seldom collide with a command's. The help texts list them.
  */
 public final class ExitStatus {
     public static final int OK = 0;
-    /** {@code status --key}: nobody holds it. */
+    /** {@code status --key}: no node holds the key. */
     public static final int NOT_HELD = 1;
     /** An option, a variable or the configuration file is wrong; EX_USAGE of sysexits.h. */
     public static final int USAGE = 64;
     /** The lock service can't be reached, or asked; EX_UNAVAILABLE of sysexits.h. */
     public static final int UNAVAILABLE = 69;
-    /** A bug of ours; EX_SOFTWARE of sysexits.h. */
+    /** A bug in highlander; EX_SOFTWARE of sysexits.h. */
     public static final int INTERNAL = 70;
-    /** The system refused what we need for ourselves, such as a guard; EX_OSERR of sysexits.h. */
+    /** The system refused a resource that highlander needs, such as a guard; EX_OSERR of sysexits.h. */
     public static final int SYSTEM = 71;
     /** {@code --if-free}: another node holds the key, or a standstill forbids it; EX_TEMPFAIL of sysexits.h. */
     public static final int HELD_ELSEWHERE = 75;
     /** The lock service refuses this node until somebody changes something; EX_CONFIG of sysexits.h. */
     public static final int REFUSED = 78;
-    /** The command was not ready in time; as {@code timeout(1)} has it. */
+    /** The command was not ready in time. {@code timeout(1)} uses the same status. */
     public static final int NOT_READY = 124;
-    /** As shells have it. */
+    /** The command can't be executed. Shells use the same status. */
     public static final int NOT_EXECUTABLE = 126;
-    /** As shells have it. */
+    /** The command is not found. Shells use the same status. */
     public static final int NOT_FOUND = 127;
 
     private ExitStatus() {}

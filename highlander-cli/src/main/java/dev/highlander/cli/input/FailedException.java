@@ -1,6 +1,6 @@
 package dev.highlander.cli.input;
 
-/** Ends the command line with a message, which has the remedy, and an exit status. */
+/** Ends the command with an exit status and a message that includes the remedy. */
 public final class FailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -15,7 +15,7 @@ public final class FailedException extends RuntimeException {
         return new FailedException(ExitStatus.USAGE, message);
     }
 
-    /** The library's messages have their remedy too. */
+    /** Uses the library's message, which already includes a remedy. */
     public static FailedException usage(IllegalArgumentException e) {
         return usage(LibraryMessage.of(e));
     }

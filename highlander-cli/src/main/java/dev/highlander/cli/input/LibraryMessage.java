@@ -4,7 +4,7 @@ import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** What the library says of a wrong argument, in words of the command line: options for methods, and readable times. */
+/** Rewrites a message of the library for the command line: methods become options, and times become readable. */
 final class LibraryMessage {
     private static final Pattern METHOD = Pattern.compile("\\b(peers|dns|bind|insecure)\\((\\.\\.\\.)?\\)");
     private static final Pattern TIME = Pattern.compile("\\bPT[0-9HMS.]*[HMS]\\b");

@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Where the password of a database comes from, and who else can read it there; by the rules of libpq. */
+/** Finds the password of a Postgres by the rules of libpq, and refuses files with secrets that other users can read. */
 public final class Passwords {
     private static final String VARIABLE = "PGPASSWORD";
     private static final String FILE_VARIABLE = "PGPASSFILE";
-    /** Where the driver looks first. */
+    /** The system property that overrides the driver's password file. */
     private static final String FILE_PROPERTY = "org.postgresql.pgpassfile";
 
     private Passwords() {}
 
     /**
-     * {@code url} with the password of the environment, if it has none itself. The password file is read before each
+     * Adds the password of the environment to a {@code url} that has none. The password file is read before each
      * connection, unless others can read it too: libpq ignores such a file as well.
      */
     public static DatabaseUrl complete(DatabaseUrl url, Map<String, String> environment, Consumer<String> warnings) {
@@ -56,7 +56,7 @@ public final class Passwords {
             return attributes.isRegularFile()
                     && attributes.permissions().stream().anyMatch(p -> !isOwners(p));
         } catch (IOException | UnsupportedOperationException e) {
-            return false; // there is none, or this system knows no such permissions
+            return false; // The file is missing, or this system has no POSIX permissions.
         }
     }
 
@@ -64,12 +64,12 @@ public final class Passwords {
         return permission.name().startsWith("OWNER_");
     }
 
-    /** Refuses a file with a password that others can read; the group may, if root gave it the file. */
+    /** Refuses a file with a password that others can read; its group may read it if root owns it. */
     public static void refuseReadable(Path file) {
         refuseReadable("The configuration file", file, ", or put the password into ~/.pgpass");
     }
 
-    /** {@code otherwise} is what else would help. */
+    /** Does the same for any file with a secret. {@code otherwise} is a second remedy for the message. */
     public static void refuseReadable(String what, Path file, String otherwise) {
         try {
             PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
@@ -82,7 +82,7 @@ public final class Passwords {
                         + " do if it is root's)" + otherwise + ".");
             }
         } catch (IOException | UnsupportedOperationException e) {
-            return; // this system knows no such permissions
+            return; // This system has no POSIX permissions.
         }
     }
 }

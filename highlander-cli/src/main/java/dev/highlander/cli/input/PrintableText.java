@@ -1,6 +1,6 @@
 package dev.highlander.cli.input;
 
-/** Text of the user's in a message: on one line, not too long for it, and without what may be a password in a URL. */
+/** Prepares a user's text for a message: puts it on one line, shortens it, and hides any password of a URL. */
 public final class PrintableText {
     private static final int MAX = 60;
 

@@ -21,12 +21,12 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The options that a command line leaves open, from variables of the environment and from a file, and where each option
- * comes from. An option {@code --connect-timeout} is the variable {@code HIGHLANDER_CONNECT_TIMEOUT} and the line
+ * Reads the options that a command line leaves open from variables and from a file, and remembers the source of each.
+ * An option {@code --connect-timeout} is the variable {@code HIGHLANDER_CONNECT_TIMEOUT} and the line
  * {@code connect-timeout=...} of the file.
  */
 public final class Settings {
-    /** What is to know where its options come from. */
+    /** A class with options that needs to know their sources. */
     public interface Aware {
         void settings(Settings settings);
     }
@@ -41,7 +41,7 @@ public final class Settings {
 
     private static final String PREFIX = "HIGHLANDER_";
     private static final String CONFIG = "config";
-    /** What a command is told of its term; inside of one, they are no options. */
+    /** The variables that tell a command about its term. Inside such a command, they do not count as options. */
     private static final Set<String> OF_A_TERM = Set.of(PREFIX + "KEY", PREFIX + "NODE");
 
     /** These values of HIGHLANDER_LOCKS are for the property {@code highlander.locks} of a Spring application. */
@@ -76,16 +76,16 @@ public final class Settings {
                 .toList();
     }
 
-    /** Where nothing but the defaults is known. */
+    /** Returns settings in which every option has its default. */
     public static Settings none() {
         return new Settings(warning -> {});
     }
 
     /**
-     * What there is for the options of a command that {@code given} does not have.
+     * Finds values for the options that {@code given} lacks.
      *
-     * @param usual the file that is read if it is there and no other is given; null for none
-     * @throws FailedException if there is something that can't be understood
+     * @param usual the default configuration file, which need not exist; null for none
+     * @throws FailedException if a variable or the file is invalid
      */
     public static Settings find(
             ParseResult given, Map<String, String> environment, @Nullable Path usual, Consumer<String> warnings) {
@@ -121,7 +121,7 @@ public final class Settings {
         boolean ofATerm = environment.containsKey(TOKEN) && OF_A_TERM.contains(variable);
         boolean ofSpring = variable.equals(PREFIX + "LOCKS") && OF_SPRING.contains(value.toLowerCase(Locale.ROOT));
         if (!value.isEmpty() && !ofATerm && !ofSpring) {
-            // Files of variables have them, and not all who read those take them off.
+            // Files of variables often have quotes, and some tools that read them keep the quotes.
             if (ConfigFile.isQuoted(value)) {
                 throw FailedException.usage(
                         "The value of " + variable + " is in quotes, which would belong to it. Leave"
@@ -146,7 +146,7 @@ public final class Settings {
         }
     }
 
-    /** It may be for root alone. Then other users go without it, and must know. */
+    /** Reads the default file. A user who may not read it gets a warning and goes on without it. */
     private @Nullable ConfigFile usualFile(Path path, Set<String> known) {
         if (Files.isReadable(path)) {
             return ConfigFile.read(path, known);
@@ -172,7 +172,7 @@ public final class Settings {
         found.put(name(setting.option), setting);
     }
 
-    /** Only of what is close to an option: other tools have variables that begin likewise. */
+    /** Warns only of variables that resemble an option, because other tools use the same prefix. */
     private void warnOfMisspelt(Collection<String> present) {
         for (String variable : new TreeSet<>(present)) {
             if (variable.startsWith(PREFIX) && !variables.contains(variable)) {
@@ -188,7 +188,7 @@ public final class Settings {
         }
     }
 
-    /** Those of the options of all commands. */
+    /** The variables of the options of all commands. */
     public Set<String> variables() {
         return variables;
     }
@@ -197,7 +197,7 @@ public final class Settings {
         warnings.accept(text);
     }
 
-    /** What would have to be on the command line to the same effect, in addition. */
+    /** Returns the values of variables and the file as further words for the command line. */
     public List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         found.values().forEach(setting -> arguments.addAll(arguments(setting)));
@@ -224,7 +224,7 @@ public final class Settings {
         return onCommandLine.contains(name) ? Origin.COMMAND_LINE : setting == null ? Origin.DEFAULT : setting.origin;
     }
 
-    /** How a message names the place that an option came from. */
+    /** Names the source of an option for a message: the option itself, its variable, or its line in the file. */
     public String shown(String name) {
         Setting setting = found.get(name);
         return setting == null ? "--" + name : setting.shown;

@@ -105,7 +105,7 @@ final class Drivers {
         return jars.toArray(URL[]::new);
     }
 
-    /** {@link DriverManager} gives nobody a driver whose class they can't load themselves. */
+    /** {@link DriverManager} hides a driver from callers that can't load its class, so this wrapper stands in for it. */
     private record Loaded(Driver driver) implements Driver {
         @Override
         public @Nullable Connection connect(String url, Properties info) throws SQLException {

@@ -14,11 +14,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Whether this node keeps the ledger, and where: {@code true} or nothing for where it is found, {@code false} for no ledger,
- * else the name of a schema.
+ * The value of {@code --ledger}. {@code true} or no value keeps the ledger where it is found, and {@code false} keeps none.
+ * Any other value names a schema.
  *
- * @param kept whether it does
- * @param schema in which schema, if one was given
+ * @param kept whether this node keeps the ledger
+ * @param schema the ledger's schema, if one was given
  */
 record LedgerOption(boolean kept, Optional<String> schema) {
     static final LedgerOption NONE = new LedgerOption(false, Optional.empty());

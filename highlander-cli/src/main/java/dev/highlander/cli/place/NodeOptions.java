@@ -65,7 +65,7 @@ public final class NodeOptions {
         return ledger.kept();
     }
 
-    /** Zero for ever. */
+    /** The time limit for the first connection. Zero means no limit. */
     public Duration connectTimeout() {
         return connectTimeout;
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 
 /** The options that say where keys are kept; the same for all commands. */
 public final class PlaceOptions implements Settings.Aware {
-    /** Only Postgres has a history. These options are refused there, with the reason. */
+    /** The options that the help of {@code history} hides, because only Postgres has a history. */
     public static final Set<String> WITHOUT_HISTORY = Stream.concat(
                     Stream.of("local", "directory", "cluster", "jdbc", "jdbc-schema", "drivers", "not-replicated"),
                     ClusterOptions.ABOUT_IT.stream())
@@ -118,7 +118,7 @@ public final class PlaceOptions implements Settings.Aware {
             order = 80,
             description = "Read options from this file: a line name=value each, named as here without the dashes."
                     + " Default: /etc/highlander/config, if it is there.")
-    @SuppressWarnings("UnusedVariable") // it is read by its name, before the options are complete
+    @SuppressWarnings("UnusedVariable") // Settings reads it by name, before parsing is complete.
     private @Nullable Path config;
 
     @Override

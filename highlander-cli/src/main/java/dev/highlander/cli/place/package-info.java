@@ -1,4 +1,4 @@
-/** Opens the place where keys are kept: a Postgres database, tables of another SQL database, a peer cluster, or lock files. */
+/** Turns {@code --locks} and its short forms into a lock service, by way of its provider. */
 @NullMarked
 package dev.highlander.cli.place;
 

@@ -37,7 +37,7 @@ public record ExplainReport(
      * @param grace how long it may take when it is told to stop
      * @param scripts how long the scripts of {@code --on-change} may take besides
      * @param killedOnLoss whether it has no grace when its key is lost
-     * @param afterFreeze what its guard does when a frozen machine resumes
+     * @param afterFreeze the action of its guard when a frozen machine resumes
      * @param listen where its guard listens for other nodes; null for nowhere
      */
     public record Stop(
@@ -54,7 +54,7 @@ public record ExplainReport(
     /**
      * The result of a trial connection.
      *
-     * @param condition in the words of the lock service
+     * @param condition the state of the connection, as a sentence
      * @param roundTrip the time of a question; null if none was answered
      */
     public record Finding(String condition, @Nullable Duration roundTrip) {}
@@ -71,7 +71,7 @@ public record ExplainReport(
         return guarantee().lease().map(Lease::length).orElse(null);
     }
 
-    /** The longest from a signal until the process has ended: the grace, the scripts, and the release within a lease. */
+    /** The longest time from a signal until the process has ended: the grace, the scripts, and the release within a lease. */
     private Duration longestStop() {
         Duration lease = lease();
         Duration ended = stop.grace.plus(stop.scripts);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Terms, for people and for programs. */
+/** Formats the history of terms as a table or as JSON. */
 public final class HistoryText {
     private static final List<String> HEADER =
             List.of("KEY", "TOKEN", "NODE", "STARTED", "ENDED", "OUTCOME", "STATUS", "REASON", "ADDRESS");

@@ -4,7 +4,7 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes answers for programs. Records have all their fields there: null for what is not known. */
+/** Writes JSON. A record keeps all its fields, with null for an unknown value. */
 final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)

@@ -10,12 +10,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Answers who holds what. */
+/** Reads the holders of keys, and the standstills. */
 public interface StatusSource {
     /**
      * All keys that someone holds or waits for.
      *
-     * @throws FailedException if nobody can be asked
+     * @throws FailedException if the lock service can't be asked
      */
     List<Row> read();
 
@@ -27,7 +27,7 @@ public interface StatusSource {
     /**
      * The nodes that are drained and the keys that are paused.
      *
-     * @throws FailedException if nobody can be asked
+     * @throws FailedException if the lock service can't be asked
      */
     default List<Standstill> standstills() {
         return List.of();
@@ -38,8 +38,8 @@ public interface StatusSource {
      *
      * @param state {@code running}, {@code held} (it settles, or stops), {@code silent} (the holder does not answer), or
      *     {@code wanted} (no node holds it)
-     * @param node who holds it, unless nobody does
-     * @param waiting who wants it; empty where that can't be known
+     * @param node the holder, if there is one
+     * @param waiting the standbys; absent if the lock service does not know them
      */
     record Row(
             String key,

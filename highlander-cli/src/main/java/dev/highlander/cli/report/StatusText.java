@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The state of all keys, for people and for programs. */
+/** Formats the state of all keys as a table or as JSON. */
 public final class StatusText {
     private static final List<String> HEADER = List.of("KEY", "STATE", "NODE", "SINCE", "TOKEN", "ADDRESS", "WAITING");
     private static final String UNKNOWN = "-";
@@ -77,14 +77,14 @@ public final class StatusText {
         return Json.pretty(fields(namespace, rows));
     }
 
-    /** The same, with what stands still. */
+    /** Returns the keys and the standstills as JSON. */
     public static String json(Namespace namespace, List<Row> rows, List<Standstill> standstills) {
         Map<String, Object> fields = fields(namespace, rows);
         fields.put("standstills", standstills);
         return Json.pretty(fields);
     }
 
-    /** The same on one line. */
+    /** Returns that JSON on one line, with the time of the reading. */
     static String jsonLine(Namespace namespace, List<Row> rows, List<Standstill> standstills, Instant at) {
         Map<String, Object> fields = fields(namespace, rows);
         fields.put("standstills", standstills);

@@ -15,13 +15,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of all keys, again and again: on a terminal the table in its place; elsewhere a line for each change, or as
- * JSON a line for each look. While nobody can be asked it says so (among JSON: on standard error), and goes on asking.
+ * Shows the state of all keys repeatedly. A terminal gets a redrawn table, a pipe a line for each change, and JSON a line for
+ * each reading. An outage is reported, with JSON on standard error, and does not end the watch.
  */
 public final class StatusWatch {
     private static final String CLEAR = "\033[H\033[J";
 
-    /** How it is shown. */
+    /** The form of the output. */
     public enum Form {
         SCREEN,
         LINES,
@@ -54,7 +54,7 @@ public final class StatusWatch {
         this.clock = clock;
     }
 
-    /** Until nobody reads it any more, or a signal ends the process. */
+    /** Watches until the output is closed, or a signal ends the process. */
     public void run(Duration interval) throws InterruptedException {
         long next = System.nanoTime();
         while (look()) {
@@ -63,7 +63,7 @@ public final class StatusWatch {
         }
     }
 
-    /** Looks once; false when what it writes goes nowhere. */
+    /** Reads and shows the state once. Returns false if the output is closed. */
     boolean look() {
         try {
             show(source.read(), source.standstills());
