@@ -48,11 +48,6 @@
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
-      <artifactId>highlander-cluster</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>dev.highlander</groupId>
       <artifactId>highlander-micrometer</artifactId>
       <optional>true</optional>
     </dependency>

@@ -24,16 +24,24 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.util.StringUtils;
 
-/** Locks of a peer cluster, by settings alone. */
+/** Locks of a peer cluster. One instance joins it by the short forms, and the other by its URL. */
 class ClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Test
     void one_of_two_instances_runs_it_and_the_other_takes_over_when_that_one_is_closed() throws Exception {
         List<String> ports = List.of(String.valueOf(Ports.take()), String.valueOf(Ports.take()));
-        ConfigurableApplicationContext first = instance("first", ports.get(0), ports);
-        try (ConfigurableApplicationContext second = instance("second", ports.get(1), ports)) {
+        String peers = "localhost:" + String.join(",localhost:", ports);
+        ConfigurableApplicationContext first = instance(
+                "first",
+                ports.get(0),
+                "--highlander.locks=cluster",
+                "--highlander.cluster.peers=" + peers,
+                "--highlander.cluster.detection=quick");
+        try (ConfigurableApplicationContext second =
+                instance("second", ports.get(1), "--highlander.url=cluster://orders?detection=quick&peers=" + peers)) {
             assertThat(second.getBean(Locks.class)).isInstanceOf(ClusterLocks.class);
             awaitBoth(first, second);
             ConfigurableApplicationContext runs = await().atMost(PATIENCE)
@@ -88,19 +96,17 @@ class ClusterTest {
         return context.getBean(Highlander.class).singletons().get(0);
     }
 
-    private static ConfigurableApplicationContext instance(String name, String port, List<String> ports) {
+    private static ConfigurableApplicationContext instance(String name, String port, String... locks) {
         SpringApplication application = new SpringApplication(Application.class);
         application.setWebApplicationType(WebApplicationType.NONE);
-        return application.run(
-                "--spring.main.banner-mode=off",
-                "--spring.application.name=orders",
-                "--spring.datasource.url=jdbc:h2:mem:cluster",
-                "--highlander.node=" + name,
-                "--highlander.locks=cluster",
-                "--highlander.cluster.bind=localhost:" + port,
-                "--highlander.cluster.peers=localhost:" + String.join(",localhost:", ports),
-                "--highlander.cluster.secret=a secret of more than sixteen characters",
-                "--highlander.cluster.detection=quick");
+        return application.run(StringUtils.concatenateStringArrays(locks, new String[] {
+            "--spring.main.banner-mode=off",
+            "--spring.application.name=orders",
+            "--spring.datasource.url=jdbc:h2:mem:cluster",
+            "--highlander.node=" + name,
+            "--highlander.cluster.bind=localhost:" + port,
+            "--highlander.cluster.secret=a secret of more than sixteen characters"
+        }));
     }
 
     @Configuration(proxyBeanMethods = false)

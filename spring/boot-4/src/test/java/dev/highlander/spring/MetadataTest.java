@@ -70,7 +70,8 @@ class MetadataTest {
                 .getResources("META-INF/spring-configuration-metadata.json"))) {
             String text = new UrlResource(one).getContentAsString(StandardCharsets.UTF_8);
             if (text.contains("\"highlander.enabled\"")) {
-                Map<String, Object> metadata = new Yaml().load(text); // which JSON is, too
+                // JSON is YAML too, except for its escaped slashes.
+                Map<String, Object> metadata = new Yaml().load(text.replace("\\/", "/"));
                 found.addAll((List<Map<String, Object>>) metadata.get("properties"));
             }
         }

@@ -41,13 +41,16 @@ class ThinClassPathTest {
                         List.of("-cp", thin()),
                         "--highlander.locks=local",
                         "--highlander.postgres.url=postgres://localhost:1/none",
-                        "--highlander.locks=cluster"))
+                        "--highlander.locks=cluster",
+                        "--highlander.url=jdbc:h2:mem:thin"))
                 .containsSubsequence(
                         "the singleton runs",
                         "dev.highlander:highlander-postgres, which is missing",
                         "Add that dependency",
-                        "dev.highlander:highlander-cluster, which is missing",
-                        "Add that dependency");
+                        "highlander.locks=cluster can't be used",
+                        "Add the dependency dev.highlander:highlander-cluster",
+                        "highlander.url can't be used",
+                        "Add the dependency dev.highlander:highlander-jdbc");
     }
 
     @Test

@@ -131,7 +131,8 @@ public class HighlanderAutoConfiguration {
         return new LocksWatch(locks, properties.health().disconnectedAfter());
     }
 
-    @Bean
+    /** Spring must not close this bean. {@link SingletonsLifecycle} stops the singleton beans, and closing the locks ends all others. */
+    @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
     Highlander highlander(
             Locks locks,
@@ -141,8 +142,8 @@ public class HighlanderAutoConfiguration {
             ObjectProvider<HighlanderCustomizer> customizers) {
         Highlander plain = Highlander.with(locks).withoutShutdownHook();
         Highlander highlander =
-                LocksFactory.checked("highlander.stand-aside", () -> plain.standAside(properties.standAside()));
-        highlander = highlander.backoff(LocksFactory.checked(
+                LockProblems.checked("highlander.stand-aside", () -> plain.standAside(properties.standAside()));
+        highlander = highlander.backoff(LockProblems.checked(
                 "highlander.backoff",
                 () -> new Backoff(
                         properties.backoff().first(), properties.backoff().longest())));
@@ -152,7 +153,7 @@ public class HighlanderAutoConfiguration {
         String address = environment.getProperty("highlander.address", "").strip();
         if (!address.isEmpty()) {
             highlander = highlander.address(
-                    LocksFactory.checked("highlander.address", () -> Location.parseAddress(address)));
+                    LockProblems.checked("highlander.address", () -> Location.parseAddress(address)));
         }
         highlander = highlander.candidate(Binder.get(environment)
                 .bind("highlander.candidate", Boolean.class)

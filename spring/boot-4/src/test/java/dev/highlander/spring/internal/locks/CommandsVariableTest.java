@@ -31,6 +31,27 @@ class CommandsVariableTest {
                 });
     }
 
+    @Test
+    void a_url_in_the_kind_of_locks_is_sent_to_its_own_property_and_is_not_shown() {
+        Fakes.plain()
+                .withPropertyValues("highlander.locks=postgres://u:xyzzy@h/d")
+                .run(context -> {
+                    FailureAnalysis told = analysis(context.getStartupFailure());
+                    assertThat(told.getDescription())
+                            .contains("HIGHLANDER_LOCKS")
+                            .doesNotContain("xyzzy");
+                    assertThat(told.getAction()).contains("highlander.url").doesNotContain("xyzzy");
+                });
+    }
+
+    @Test
+    void a_misspelled_kind_of_locks_is_left_to_boot_which_lists_the_kinds() {
+        Fakes.plain()
+                .withPropertyValues("highlander.locks=postgress")
+                .run(context -> assertThat(analysis(context.getStartupFailure()).getAction())
+                        .contains("POSTGRES", "LOCAL"));
+    }
+
     /** As Boot makes it, of all that can say something the first. */
     private static FailureAnalysis analysis(Throwable failure) {
         return SpringFactoriesLoader.forDefaultResourceLocation(CommandsVariableTest.class.getClassLoader())

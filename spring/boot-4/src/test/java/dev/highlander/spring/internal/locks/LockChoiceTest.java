@@ -22,18 +22,6 @@ class LockChoiceTest {
     private static final ApplicationDatabase H2 = new ApplicationDatabase("jdbc:h2:mem:app", "sa", "");
 
     @Test
-    void lock_files_if_they_are_asked_for_whatever_there_is() {
-        assertThat(choose(LockService.LOCAL, "postgres://x/y", null, facts(List.of(H2), List.of("a", "b"), null)))
-                .isEqualTo(new LockChoice.Local());
-    }
-
-    @Test
-    void the_cluster_if_it_is_asked_for_whatever_there_is() {
-        assertThat(choose(LockService.CLUSTER, "postgres://x/y", null, facts(List.of(H2), List.of("a", "b"), null)))
-                .isEqualTo(new LockChoice.Cluster());
-    }
-
-    @Test
     void tables_are_in_a_data_source_whatever_postgres_there_is() {
         assertThat(choose(LockService.JDBC, "postgres://x/y", null, facts(List.of(POSTGRES), List.of("a"), "a")))
                 .isEqualTo(new LockChoice.FromDataSource("a"));

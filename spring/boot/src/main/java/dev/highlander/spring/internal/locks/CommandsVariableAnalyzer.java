@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
@@ -24,6 +25,14 @@ class CommandsVariableAnalyzer extends AbstractFailureAnalyzer<BindException> {
     @Override
     protected @Nullable FailureAnalysis analyze(Throwable rootFailure, BindException cause) {
         String name = cause.getName().toString();
+        if (name.equals("highlander.locks") && isUrl(cause.getProperty())) {
+            return new FailureAnalysis(
+                    "highlander.locks has a URL, but takes only a kind of lock service. The variable HIGHLANDER_LOCKS of the"
+                            + " highlander command may have set it.",
+                    "Put the URL into highlander.url, or into the variable HIGHLANDER_URL. Leave HIGHLANDER_LOCKS out of this"
+                            + " application's environment.",
+                    cause);
+        }
         String instead = INSTEAD.get(name);
         if (instead == null) {
             return null;
@@ -35,5 +44,10 @@ class CommandsVariableAnalyzer extends AbstractFailureAnalyzer<BindException> {
                 "Leave " + variable + " out of this application's environment, and set " + instead
                         + " if that is meant.",
                 cause);
+    }
+
+    /** Boot's own analyzer would print such a value, with its password. */
+    private static boolean isUrl(@Nullable ConfigurationProperty property) {
+        return property != null && !property.getValue().toString().matches("[\\w -]*");
     }
 }

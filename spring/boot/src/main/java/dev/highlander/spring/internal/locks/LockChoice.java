@@ -6,14 +6,8 @@ import dev.highlander.spring.HighlanderProperties.LockService;
 import java.util.List;
 import java.util.Optional;
 
-/** Chooses the locks from the properties and the application's databases, without opening anything. */
+/** Chooses the database of the locks if {@link LockProperties} have no URL. It opens nothing. */
 sealed interface LockChoice {
-    /** Lock files. */
-    record Local() implements LockChoice {}
-
-    /** The instances themselves. */
-    record Cluster() implements LockChoice {}
-
     /** A Postgres database that is known by its URL. {@code origin} names the setting in messages. */
     record Postgres(String origin, ApplicationDatabase database) implements LockChoice {}
 
@@ -30,12 +24,6 @@ sealed interface LockChoice {
     record Facts(List<String> dataSources, Optional<String> primary, List<ApplicationDatabase> databases) {}
 
     static LockChoice of(HighlanderProperties properties, Facts facts) {
-        if (properties.locks() == LockService.LOCAL) {
-            return new Local();
-        }
-        if (properties.locks() == LockService.CLUSTER) {
-            return new Cluster();
-        }
         boolean tables = properties.locks() == LockService.JDBC;
         String url = properties.postgres().url();
         if (!tables && url != null && !url.isBlank()) {

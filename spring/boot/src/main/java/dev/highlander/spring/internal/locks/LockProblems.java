@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.locks;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.internal.SetupException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Mistakes in the configuration of the locks, each with its remedy. No text contains a password. */
@@ -13,10 +14,53 @@ public final class LockProblems {
 
     private LockProblems() {}
 
+    static SetupException emptyUrl() {
+        return problem(
+                "highlander.url is empty.",
+                "Set it to the URL of the lock service, or remove it to use the application's database. If it comes from an"
+                        + " environment variable, set that variable.");
+    }
+
+    static SetupException placeholderInUrl() {
+        return problem(
+                "highlander.url has a ${placeholder} without a value.",
+                "Set the property or the environment variable that it names. Write a literal $ as %24.");
+    }
+
+    static SetupException twoPlaces(String other) {
+        return problem(
+                "Both highlander.url and " + other + " say where the locks are.",
+                "Remove one of them. All instances must use the same lock service.");
+    }
+
+    static SetupException otherKind(String provider, String kind) {
+        return problem(
+                "highlander.url is a URL of the lock service \"" + provider + "\", but highlander.locks is " + kind
+                        + ".",
+                "Remove highlander.locks, and let highlander.url name the lock service that you want."
+                        + (provider.equals("postgres") && kind.equals("jdbc")
+                                ? " For tables in Postgres, write tables:jdbc:postgresql://host/database."
+                                : ""));
+    }
+
+    static SetupException noProvider(String origin, IllegalArgumentException why) {
+        return problem(
+                origin + " can't be used: " + why.getMessage(),
+                "Change " + origin + ", or the dependencies of the application.",
+                why);
+    }
+
+    static SetupException badService(String origin, String properties, IllegalArgumentException why) {
+        return problem(
+                "The lock service of " + origin + " can't be used: " + why.getMessage(),
+                "Correct " + properties + ".",
+                why);
+    }
+
     static SetupException noDatabase() {
         return noLocks(
                 "Highlander has no lock service: the application has no database.",
-                "Set spring.datasource.url to your database, or highlander.postgres.url to a Postgres that only Highlander uses. "
+                "Set spring.datasource.url to your database, or highlander.url to a lock service that all instances reach. "
                         + OR_LOCAL,
                 null);
     }
@@ -95,7 +139,9 @@ public final class LockProblems {
     static SetupException badPostgres(String origin, IllegalArgumentException why) {
         return problem(
                 "Highlander can't keep its locks in the Postgres of " + origin + ": " + why.getMessage(),
-                "Correct that setting, or set highlander.postgres.url to another Postgres.",
+                origin.startsWith("highlander.")
+                        ? "Correct " + origin + ", or the other properties under highlander.postgres."
+                        : "Correct that setting, or set highlander.postgres.url to another Postgres.",
                 why);
     }
 
@@ -105,21 +151,13 @@ public final class LockProblems {
                 "Add that dependency, which highlander-spring-boot-starter has unless it is excluded.");
     }
 
-    static SetupException missingCluster() {
-        return problem(
-                "Locks of a cluster need the dependency dev.highlander:highlander-cluster, which is missing.",
-                "Add that dependency in the version of highlander-spring-boot-starter, which does not bring it.");
-    }
-
-    static SetupException badCluster(IllegalArgumentException why) {
-        return problem(
-                "The cluster can't be joined as it is configured: " + why.getMessage(),
-                "Correct highlander.cluster.bind, .peers, .secret, .insecure, .quorum, .detection or highlander.lease.",
-                why);
-    }
-
-    static SetupException badSetting(String property, IllegalArgumentException why) {
-        return problem(property + " can't be used: " + why.getMessage(), "Change " + property + ".", why);
+    /** Returns the value of {@code property}, or refuses the property if its value is out of range. */
+    public static <T> T checked(String property, Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw problem(property + " can't be used: " + e.getMessage(), "Change " + property + ".", e);
+        }
     }
 
     public static SetupException badLease(IllegalArgumentException why) {

@@ -1,27 +1,27 @@
 package dev.highlander.spring.internal.locks;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.LocalLocks;
+import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
-import dev.highlander.lock.Namespace;
-import dev.highlander.lock.Node;
+import dev.highlander.spi.LockServiceProvider;
+import dev.highlander.spi.LockServices;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.scheduled.Ticks;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -30,7 +30,6 @@ public final class LocksFactory {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
     public static final boolean POSTGRES = isPresent("dev.highlander.postgres.PostgresLocks");
     private static final boolean TABLES = isPresent("dev.highlander.jdbc.JdbcLocks");
-    private static final boolean CLUSTER = isPresent("dev.highlander.cluster.ClusterLocks");
 
     /** This bean exists only while devtools can restart the application. */
     private static final String DEVTOOLS =
@@ -38,7 +37,7 @@ public final class LocksFactory {
 
     private final HighlanderProperties properties;
     private final ConfigurableListableBeanFactory beans;
-    private final Environment environment;
+    private final LockProperties lockProperties;
     private final List<ApplicationDatabase> databases;
 
     public LocksFactory(
@@ -48,7 +47,15 @@ public final class LocksFactory {
             List<ApplicationDatabase> databases) {
         this.properties = properties;
         this.beans = beans;
-        this.environment = environment;
+        // The binder leaves an unknown placeholder in place. The environment would throw, and quote the URL with its
+        // password.
+        String url =
+                Binder.get(environment).bind("highlander.url", String.class).orElse(null);
+        this.lockProperties = new LockProperties(
+                properties,
+                url,
+                environment.getProperty("highlander.jdbc.schema"),
+                environment.getProperty("spring.application.name"));
         this.databases = databases;
     }
 
@@ -58,7 +65,7 @@ public final class LocksFactory {
 
     /** Opens the locks. A test gets temporary ones if it names no lock service and has no suitable database. */
     public Locks open() {
-        if (!isTest() || isToldWhere()) {
+        if (!isTest() || lockProperties.chooseService()) {
             return configured();
         }
         try {
@@ -69,7 +76,7 @@ public final class LocksFactory {
                     "{0} This is a test, so it gets locks of its own, and all singletons run in it. Add"
                             + " @AutoConfigureFakeLocks to choose which of them run, or set highlander.enabled=false.",
                     e.what());
-            return TemporaryLocks.open(namespace(), node(), beans);
+            return TemporaryLocks.open(lockProperties.namespace(), lockProperties.node(), beans);
         }
     }
 
@@ -77,19 +84,51 @@ public final class LocksFactory {
         return beans.containsSingleton(TestContextMark.BEAN);
     }
 
-    private boolean isToldWhere() {
-        return properties.locks() != null || properties.postgres().url() != null;
+    private Locks configured() {
+        Optional<String> url = lockProperties.url();
+        if (url.isPresent()) {
+            return atUrl(url.get());
+        }
+        LockChoice choice = LockChoice.of(properties, facts());
+        return choice instanceof LockChoice.Postgres found
+                ? postgres(found.origin(), found.database())
+                : ofDataSource(((LockChoice.FromDataSource) choice).name());
     }
 
-    private Locks configured() {
-        LockChoice choice = LockChoice.of(properties, facts());
-        if (choice instanceof LockChoice.Postgres found) {
-            return postgres(found.origin(), found.database());
+    private Locks atUrl(String url) {
+        LockServices services = LockServices.of(new Application(beans));
+        LockServiceProvider provider;
+        try {
+            provider = services.provider(url);
+        } catch (IllegalArgumentException e) {
+            throw LockProblems.noProvider(lockProperties.origin(), e);
         }
-        if (choice instanceof LockChoice.FromDataSource source) {
-            return ofDataSource(source.name());
+        LockSettings settings = lockProperties.settings(provider.name());
+        if (provider.name().equals("postgres")) {
+            // The locks must connect exactly as the ticks do, and a provider can't be given the driver's properties.
+            return postgres(lockProperties.origin(), new ApplicationDatabase(url, null, null));
         }
-        return choice instanceof LockChoice.Cluster ? cluster() : local();
+        if (provider.name().equals("jdbc")) {
+            InitializedDatabase.await(beans); // the URL may be that of the application's database
+        }
+        try {
+            return services.configure(provider, settings).open(settings);
+        } catch (IllegalArgumentException e) {
+            throw LockProblems.badService(lockProperties.origin(), lockProperties.namesFor(provider.name()), e);
+        }
+    }
+
+    /** Lets providers find the application's jars and beans. */
+    private record Application(ConfigurableListableBeanFactory beans) implements LockServiceProvider.Context {
+        @Override
+        public ClassLoader classLoader() {
+            return Objects.requireNonNullElse(beans.getBeanClassLoader(), LocksFactory.class.getClassLoader());
+        }
+
+        @Override
+        public <T> Optional<T> object(Class<T> type) {
+            return Optional.ofNullable(beans.getBeanProvider(type).getIfUnique());
+        }
     }
 
     /** Returns the record of ticks for {@code locks}, which may be the application's own bean. */
@@ -101,6 +140,10 @@ public final class LocksFactory {
     }
 
     private Callable<Connection> connections() {
+        Optional<String> url = lockProperties.url();
+        if (url.isPresent()) {
+            return postgres().connections(new ApplicationDatabase(url.get(), null, null));
+        }
         LockChoice choice = LockChoice.of(properties, facts());
         if (choice instanceof LockChoice.FromDataSource source) {
             return beans.getBean(source.name(), DataSource.class)::getConnection;
@@ -169,7 +212,7 @@ public final class LocksFactory {
                     Level.INFO,
                     "The data source \"{0}\" is in the memory of this process. Devtools are active, so all singletons run here.",
                     dataSource);
-            return TemporaryLocks.open(namespace(), node(), beans);
+            return TemporaryLocks.open(lockProperties.namespace(), lockProperties.node(), beans);
         }
         if (TABLES && JdbcUrls.isInMemory(database.url())) {
             throw LockProblems.inMemory(dataSource, refusal);
@@ -193,10 +236,12 @@ public final class LocksFactory {
             throw LockProblems.missingTables();
         }
         beans.getBean(InitializedDatabase.BEAN);
-        Optional<String> schema = Optional.ofNullable(environment.getProperty("highlander.jdbc.schema"))
-                .map(String::strip)
-                .filter(name -> !name.isEmpty());
-        return TablesService.open(source, schema, lease().orElse(Lease.DEFAULT), namespace(), node());
+        return TablesService.open(
+                source,
+                lockProperties.schema(),
+                lockProperties.lease().orElse(Lease.DEFAULT),
+                lockProperties.namespace(),
+                lockProperties.node());
     }
 
     /** Hands over the data source itself, because its log-in may change while the application runs. */
@@ -235,59 +280,9 @@ public final class LocksFactory {
         }
         return new PostgresService(
                 properties.postgres(),
-                environment.getProperty("spring.application.name"),
-                lease().orElse(Lease.DEFAULT),
-                namespace(),
-                node());
-    }
-
-    private Locks cluster() {
-        if (!CLUSTER) {
-            throw LockProblems.missingCluster();
-        }
-        String given = properties.cluster().name();
-        String name = given == null || given.isBlank()
-                ? environment.getProperty("spring.application.name", "highlander")
-                : given;
-        Optional<Lease> lease = lease();
-        Namespace namespace = namespace();
-        Node node = node();
-        try {
-            return ClusterService.open(name, properties.cluster(), lease, namespace, node, beans);
-        } catch (IllegalArgumentException e) {
-            throw LockProblems.badCluster(e);
-        }
-    }
-
-    private Locks local() {
-        LocalLocks.Builder builder = LocalLocks.builder().namespace(namespace()).node(node());
-        String directory = properties.local().directory();
-        return checked(
-                "highlander.local.directory",
-                () -> (directory == null || directory.isBlank() ? builder : builder.directory(Path.of(directory)))
-                        .open());
-    }
-
-    private Optional<Lease> lease() {
-        return checked(
-                "highlander.lease",
-                () -> Optional.ofNullable(properties.lease()).map(Lease::of));
-    }
-
-    private Namespace namespace() {
-        return checked("highlander.namespace", () -> new Namespace(properties.namespace()));
-    }
-
-    private Node node() {
-        String name = properties.node();
-        return name == null || name.isBlank() ? Node.here() : checked("highlander.node", () -> Node.named(name));
-    }
-
-    public static <T> T checked(String property, Supplier<T> value) {
-        try {
-            return value.get();
-        } catch (IllegalArgumentException e) {
-            throw LockProblems.badSetting(property, e);
-        }
+                lockProperties.application(),
+                lockProperties.lease().orElse(Lease.DEFAULT),
+                lockProperties.namespace(),
+                lockProperties.node());
     }
 }

@@ -169,8 +169,8 @@ final class ChildFactory {
         if (annotation.catchUp() && ticks == Ticks.NONE) {
             LOG.log(
                     Level.WARNING,
-                    "{0} has catchUp = true, which has no effect without a ledger. Set highlander.postgres.ledger=true on"
-                            + " all instances.",
+                    "{0} has catchUp = true, which has no effect without a ledger. Keep the locks on Postgres, and set"
+                            + " highlander.postgres.ledger=true on all instances.",
                     origin);
         }
         Map<Method, Method> invocable = new LinkedHashMap<>();

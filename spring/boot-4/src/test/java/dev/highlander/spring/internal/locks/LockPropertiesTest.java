@@ -1,0 +1,96 @@
+package dev.highlander.spring.internal.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.spring.HighlanderProperties;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+/** The short forms, translated into the settings of a provider. */
+class LockPropertiesTest {
+    @Test
+    void lock_files_and_the_cluster_win_over_a_postgres_url() {
+        assertThat(of(null, "locks=local", "postgres.url=postgres://x/y").url()).contains("file:");
+        assertThat(of(null, "locks=cluster", "postgres.url=postgres://x/y").url())
+                .contains("cluster:");
+    }
+
+    @Test
+    void databases_are_chosen_elsewhere() {
+        assertThat(of(null).url()).isEmpty();
+        assertThat(of(null, "locks=jdbc").url()).isEmpty();
+        assertThat(of(null, "locks=postgres").url()).isEmpty();
+    }
+
+    @Test
+    void a_test_with_a_url_gets_no_temporary_locks() {
+        assertThat(of("").chooseService()).isTrue();
+        assertThat(of(null).chooseService()).isFalse();
+    }
+
+    @Test
+    void every_property_of_the_cluster_becomes_a_setting() {
+        LockProperties properties = of(
+                null,
+                "locks=cluster",
+                "cluster.name=a:1/b",
+                "cluster.peers=a:1,b:2",
+                "cluster.bind=c:3",
+                "cluster.secret= s&% ",
+                "cluster.insecure=true",
+                "cluster.quorum=2",
+                "cluster.detection=patient");
+
+        assertThat(properties.settings("cluster").values())
+                .isEqualTo(Map.of(
+                        "name", "a:1/b",
+                        "peers", "a:1,b:2",
+                        "bind", "c:3",
+                        "secret", " s&% ",
+                        "insecure", "true",
+                        "quorum", "2",
+                        "detection", "patient"));
+    }
+
+    @Test
+    void a_cluster_has_the_name_of_the_application_unless_its_url_names_one() {
+        for (String nameless : new String[] {"cluster:", "cluster://", "cluster://?peers=a:1", "cluster:?peers=a:1"}) {
+            assertThat(of(nameless).settings("cluster").values()).isEqualTo(Map.of("name", "orders"));
+        }
+        for (String named : new String[] {"cluster://x", "cluster:x?detection=quick", "cluster:?name=x"}) {
+            assertThat(of(named).settings("cluster").values()).isEmpty();
+        }
+    }
+
+    @Test
+    void the_log_in_for_postgres_reaches_tables_only_in_postgres() {
+        String[] logIn = {"postgres.username=anna", "postgres.password=secret"};
+
+        assertThat(of("tables:jdbc:postgresql://db/books", logIn)
+                        .settings("jdbc")
+                        .values())
+                .isEqualTo(Map.of("user", "anna", "password", "secret"));
+        assertThat(of("jdbc:mysql://db/books", logIn).settings("jdbc").values()).isEmpty();
+    }
+
+    @Test
+    void lock_files_ignore_the_lease() {
+        assertThat(of(null, "locks=local", "lease=1ms").settings("file").lease())
+                .isEmpty();
+    }
+
+    private static LockProperties of(@Nullable String url, String... properties) {
+        Map<String, String> values = new HashMap<>();
+        for (String property : properties) {
+            String[] parts = property.split("=", 2);
+            values.put("highlander." + parts[0], parts[1]);
+        }
+        HighlanderProperties bound = new Binder(new MapConfigurationPropertySource(values))
+                .bindOrCreate("highlander", HighlanderProperties.class);
+        return new LockProperties(bound, url, null, "orders");
+    }
+}
