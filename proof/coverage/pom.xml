@@ -120,7 +120,7 @@
                 <include>dev/highlander/spi/ServiceHold.class</include>
                 <include>dev/highlander/postgres/internal/session/SessionTrust.class</include>
                 <include>dev/highlander/postgres/internal/session/PostgresHold.class</include>
-                <include>dev/highlander/postgres/internal/protocol/LedgerView.class</include>
+                <include>dev/highlander/postgres/internal/protocol/PostgresRules.class</include>
                 <include>dev/highlander/postgres/internal/certificate/Certificates*.class</include>
                 <include>dev/highlander/postgres/Announcement.class</include>
                 <!-- What a child may do, by its term. -->

@@ -3,6 +3,7 @@ package dev.highlander.postgres.internal.certificate;
 import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.ListenAddress;
 import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.protocol.PostgresRules;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If one run answers at an address, then another, then the first one again, the address belongs to several machines,
  * and is never used again. The same holds for a run that is announced at two addresses.
  *
- * <p>Tests override {@link #endsOf} and {@link #provesOf}, and then find two running copies.
+ * <p>This is rule 8 of {@link PostgresRules}.
  */
 public class Certificates {
     /** The most runs that are watched. The death of any other run only costs a settle. */
@@ -64,15 +65,6 @@ public class Certificates {
         /** That run is dead. */
         record Certified(RunId run) implements Action {}
     }
-
-    /**
-     * The facts that are known when a connection is refused.
-     *
-     * @param answered whether the run has ever answered there, and nobody else since
-     * @param since how long ago the latest challenge was sent that it answered there
-     * @param ended whether the connection on which it did has come to an orderly end
-     */
-    public record Refusal(boolean answered, long since, boolean ended) {}
 
     private enum State {
         WAITING,
@@ -107,6 +99,7 @@ public class Certificates {
         private boolean ambiguous;
     }
 
+    private final PostgresRules rules;
     private final long lease;
     private final Supplier<byte[]> nonces;
     private final Map<RunId, Line> lines = new LinkedHashMap<>();
@@ -117,7 +110,8 @@ public class Certificates {
     private long lastConnection;
 
     /** {@code lease} is in nanoseconds; {@code nonces} gives random bytes that nobody can guess. */
-    public Certificates(long lease, Supplier<byte[]> nonces) {
+    public Certificates(PostgresRules rules, long lease, Supplier<byte[]> nonces) {
+        this.rules = rules;
         this.lease = lease;
         this.nonces = nonces;
     }
@@ -275,7 +269,7 @@ public class Certificates {
             boolean wasOpen = line.answeredHere;
             over(line);
             if (wasOpen) {
-                line.ended = endsOf(orderly);
+                line.ended = rules.isHangUp(orderly);
                 line.wakeAt = now;
                 if (line.ended) {
                     actions.add(new Action.HungUp(line.to.run()));
@@ -310,21 +304,13 @@ public class Certificates {
         line.wakeAt = now + lease / 5;
         Address address = addresses.get(line.to.at());
         boolean alone = address != null && !address.ambiguous && line.to.run().equals(address.latest);
-        if (provesOf(new Refusal(line.answered && alone, now - line.answeredFrom, line.ended))) {
+        if (rules.provesDeath(line.answered && alone, now - line.answeredFrom, lease, line.ended)) {
             if (dead.size() < MEMORY) {
                 dead.add(line.to.run());
             }
             lines.remove(line.to.run());
             actions.add(new Action.Certified(line.to.run()));
         }
-    }
-
-    public boolean endsOf(boolean orderly) {
-        return orderly;
-    }
-
-    public boolean provesOf(Refusal refusal) {
-        return refusal.answered && refusal.since <= lease && refusal.ended;
     }
 
     /** A connection could not be made or has failed, for another reason than a refusal. */

@@ -5,6 +5,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.certificate.Certificates.Action;
+import dev.highlander.postgres.internal.protocol.PostgresRules;
 import dev.highlander.time.Time;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -62,7 +63,7 @@ public final class LifelineCaller {
         this.time = time;
         this.hungUp = hungUp;
         this.certified = certified;
-        this.certificates = new Certificates(lease.nanos(), LifelineCaller::nonce);
+        this.certificates = new Certificates(new PostgresRules(), lease.nanos(), LifelineCaller::nonce);
         OsRefusal.prepare();
         try {
             this.selector = Selector.open();

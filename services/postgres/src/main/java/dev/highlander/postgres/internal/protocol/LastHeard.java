@@ -67,11 +67,6 @@ final class LastHeard {
         return heard.get(lock);
     }
 
-    boolean isClean(LockId lock) {
-        Said last = heard.get(lock);
-        return last != null && last.clean;
-    }
-
     /** The run that was named in the last {@code run} of a lock, if nothing was said after it. */
     @Nullable
     RunId lastProcess(LockId lock) {

@@ -30,29 +30,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A granted lock does not permit a start yet. The server may have taken it from a holder that does not know. So the
  * new holder waits until the lease of the old one has certainly ended. This is the <em>settle</em>. It is skipped if
  * the last message about the lock before the grant was {@code clean}, heard on a LISTEN without a gap. Then the old
- * child was down before the lock was given back. The ledger can show the same. The rules have the numbers of the
- * specification in {@code proof/spec}:
+ * child was down before the lock was given back. The ledger can show the same. {@link PostgresRules} has the rules that
+ * safety rests on.
  *
- * <ol>
- *   <li>The transaction that grants a lock also sends {@code mark}, and the session reads notifications up to it. There is
- *       evidence if the last {@code run} or {@code clean} of the lock before it is {@code clean}. What an earlier session
- *       heard does not count.
- *   <li>A hold with evidence, or settled, begins its term: it gets a token. Then it sends {@code run}, and only the
- *       reply to that makes it startable. So once a term has begun, every earlier term's child is down.
- *   <li>Only a term that has begun sends {@code clean}, after its child has stopped. The lock becomes free when the
- *       transaction of {@code clean} ends, no sooner. A hold that is given up before its term has begun is only unlocked.
- *   <li>{@code run} and {@code clean} come from statements that see this session's own lock; where they say nothing,
- *       the lock is lost.
- *   <li>The settle counts from the receipt of the grant's reply, for each hold anew.
- *   <li>Trust counts from the <em>sending</em> of a check that was then confirmed.
- *   <li>The ledger is read after the reply to the grant; {@link LedgerView} says what counts.
- * </ol>
- *
- * One request is under way at a time. The caller asks {@link #next}, executes the request, calls {@link #reply}, and then
+ * <p>One request is under way at a time. The caller asks {@link #next}, executes the request, calls {@link #reply}, and then
  * passes the notifications that came with the reply to {@link #heard}. The reply comes first because it names the mark to
  * listen for. Any error ends the session by {@link #disconnected}.
- *
- * <p>Tests override the methods named {@code …Of} and {@link #forgetWhatWasHeard}, and then find two running copies.
  */
 public class PostgresProtocol {
     /** The most locks in one statement of a session that has few, so that no statement delays a check for long. */
@@ -69,6 +52,9 @@ public class PostgresProtocol {
     private static final int LARGEST_BATCH = 10_000;
 
     private static final long NEVER = Long.MAX_VALUE;
+
+    /** The phases before a term in which no request is under way for the lock. */
+    private static final Set<Phase> BEFORE_TERM = Set.of(Phase.GRANTED, Phase.HEARD, Phase.SETTLING);
 
     /** The claims of this node for one lock, the next one first, and the hold of one of them. */
     private static final class Contest {
@@ -96,6 +82,7 @@ public class PostgresProtocol {
         }
     }
 
+    private final PostgresRules rules;
     private final Lease lease;
     private final Map<LockId, Contest> contests = new LinkedHashMap<>();
     private final Map<Long, LockId> claims = new HashMap<>();
@@ -134,6 +121,11 @@ public class PostgresProtocol {
 
     /** {@code random} gives numbers in [0, 1). */
     public PostgresProtocol(Lease lease, LockId leaseLock, DoubleSupplier random) {
+        this(new PostgresRules(), lease, leaseLock, random);
+    }
+
+    PostgresProtocol(PostgresRules rules, Lease lease, LockId leaseLock, DoubleSupplier random) {
+        this.rules = rules;
         this.lease = lease;
         this.tenures = new Tenures(leaseLock);
         this.tries = new TrySchedule(lease, random);
@@ -253,19 +245,10 @@ public class PostgresProtocol {
         tries.allAt(now);
     }
 
-    /**
-     * The session that was just connected keeps a ledger, in which no node's lease is longer than {@code ceiling}.
-     *
-     * <p>After a settle of that lease, every child is down that was started without the ledger or in an earlier history
-     * of the server.
-     */
+    /** The session that was just connected keeps a ledger, in which no node's lease is longer than {@code ceiling}. */
     public void keepsLedger(Lease ceiling, long now) {
         keepsLedger = true;
-        openAt = openAtOf(ceiling, now);
-    }
-
-    long openAtOf(Lease ceiling, long connectedAt) {
-        return connectedAt + ceiling.settle();
+        openAt = rules.opensAt(ceiling, now);
     }
 
     /** The session is over. Its socket is closed, or will be at once. */
@@ -274,7 +257,10 @@ public class PostgresProtocol {
             return;
         }
         connected = false;
-        forgetWhatWasHeard();
+        if (!rules.evidenceOutlivesSession()) {
+            lastHeard.forget();
+        }
+        tries.noneSoon();
         for (Tenure held : tenures.all()) {
             if (held.phase() == Phase.GONE) {
                 continue;
@@ -288,11 +274,6 @@ public class PostgresProtocol {
         }
     }
 
-    void forgetWhatWasHeard() {
-        lastHeard.forget();
-        tries.noneSoon();
-    }
-
     // What is heard.
 
     public void heard(int sender, String payload, long now) {
@@ -301,11 +282,11 @@ public class PostgresProtocol {
             return;
         }
         if (message instanceof Message.Mark mark) {
-            if (sender == backend && markDue > 0 && mark.number() == markDue) {
+            if (rules.isOwnMark(sender, backend) && markDue > 0 && mark.number() == markDue) {
                 marked(now);
             }
         } else if (message instanceof Message.Run run) {
-            if (!keepsLedger && run.leaseMillis() != lease.length().toMillis()) {
+            if (!rules.toleratesLease(run.leaseMillis(), lease, keepsLedger)) {
                 distrust(ProtocolProblems.leaseDiffers(lease, run.leaseMillis()));
             } else {
                 remember(run.lock(), new Said(false, sender, run.token(), run.by()));
@@ -315,10 +296,7 @@ public class PostgresProtocol {
                 tries.notSoon(run.lock());
             }
         } else if (message instanceof Message.Clean clean) {
-            Said before = lastHeard.of(clean.lock());
-            if (before == null || before.clean() || (before.backend() == sender && before.token() == clean.token())) {
-                remember(clean.lock(), new Said(true, sender, clean.token(), null));
-            }
+            remember(clean.lock(), new Said(true, sender, clean.token(), null));
         } else if (message instanceof Message.Ask) {
             toldUpTo = sender == backend ? toldUpTo : 0;
         } else if (message instanceof Message.Free free) {
@@ -329,8 +307,10 @@ public class PostgresProtocol {
     }
 
     private void remember(LockId lock, Said what) {
-        Contest contest = contests.get(lock);
-        lastHeard.remember(contest == null ? lock : contest.lock, what, contest != null);
+        if (rules.replaces(lastHeard.of(lock), what)) {
+            Contest contest = contests.get(lock);
+            lastHeard.remember(contest == null ? lock : contest.lock, what, contest != null);
+        }
     }
 
     /** The runs that last said they run a key that is wanted here, if they have changed since the last call. */
@@ -350,7 +330,7 @@ public class PostgresProtocol {
             certified.add(run);
         }
         for (Tenure held : tenures.in(Phase.SETTLING)) {
-            if (run.equals(held.after) && run.equals(lastProcess(held.lock))) {
+            if (rules.endsSettle(run, held.after, lastProcess(held.lock))) {
                 held.startNotBefore = Math.min(held.startNotBefore, now);
             }
         }
@@ -376,7 +356,7 @@ public class PostgresProtocol {
         markDue = 0;
         for (Tenure held : tenures.in(Phase.GRANTED)) {
             held.after = lastHeard.lastProcess(held.lock);
-            boolean evidence = lastHeard.isClean(held.lock);
+            boolean evidence = rules.isEvidence(lastHeard.of(held.lock));
             if (keepsLedger && !evidence && !isCertified(held)) {
                 tenures.become(held, Phase.HEARD);
             } else {
@@ -387,7 +367,7 @@ public class PostgresProtocol {
 
     private void read(LedgerView ledger, long now) {
         for (Tenure held : tenures.in(Phase.READING)) {
-            settle(held, leaseLeftOf(ledger, held.lock), now);
+            settle(held, rules.leaseLeft(ledger, held.lock, lease), now);
         }
     }
 
@@ -395,7 +375,7 @@ public class PostgresProtocol {
     private void settle(Tenure held, Optional<Lease> left, long now) {
         tenures.become(held, Phase.SETTLING);
         boolean proven = left.isEmpty() || isCertified(held);
-        held.startNotBefore = startNotBeforeOf(proven, left.orElse(lease), held.settlesFrom, now);
+        held.startNotBefore = rules.startNotBefore(proven, left.orElse(lease), held.settlesFrom, now);
         if (!held.isGivenUp()) {
             held.told = true;
             notices.add(new Notice.Granted(held.claim, held.id, held.lock, held.startNotBefore, held.sent));
@@ -404,14 +384,6 @@ public class PostgresProtocol {
 
     private boolean isCertified(Tenure held) {
         return held.after != null && certified.contains(held.after);
-    }
-
-    Optional<Lease> leaseLeftOf(LedgerView ledger, LockId lock) {
-        return ledger.leaseLeft(lock, lease);
-    }
-
-    long startNotBeforeOf(boolean evidence, Lease before, long settlesFrom, long now) {
-        return evidence ? now : settlesFrom + before.settle();
     }
 
     // What to do next.
@@ -437,12 +409,12 @@ public class PostgresProtocol {
 
     private @Nullable Request nextOther(long now) {
         int batch = Math.max(BATCH, Math.min(LARGEST_BATCH, tenures.size() / PART));
-        List<Tenure> clean = tenures.givenUpIn(batch, Phase.STARTABLE, Phase.BEGUN);
+        List<Tenure> clean = tenures.givenUp(batch, held -> rules.saysClean(held.phase()));
         if (!clean.isEmpty()) {
             clean.forEach(held -> tenures.become(held, Phase.UNLOCKING));
             return new Request.Clean(termsOf(clean));
         }
-        List<Tenure> unlock = tenures.givenUpIn(batch, Phase.GRANTED, Phase.HEARD, Phase.SETTLING);
+        List<Tenure> unlock = tenures.givenUp(batch, held -> BEFORE_TERM.contains(held.phase()));
         if (!unlock.isEmpty()) {
             unlock.forEach(held -> tenures.become(held, Phase.UNLOCKING));
             return new Request.Unlock(locksOf(unlock));
@@ -559,7 +531,7 @@ public class PostgresProtocol {
         if (reply instanceof Reply.NotNow) {
             notNow(request, now);
         } else if (request instanceof Request.Beat && reply instanceof Reply.Checked checked) {
-            beat(checked.good(), sent, now);
+            beat(rules.confirms(checked), sent, now);
         } else if (request instanceof Request.Read && reply instanceof Reply.Read answer) {
             read(answer.ledger(), now);
         } else if (request instanceof Request.Read && reply instanceof Reply.Checked checked && !checked.good()) {
@@ -607,17 +579,13 @@ public class PostgresProtocol {
 
     private void beat(boolean good, Sent sent, long now) {
         if (good) {
-            notices.add(new Notice.Confirmed(trustFromOf(sent, now)));
+            notices.add(new Notice.Confirmed(rules.trustedFrom(sent, now)));
             beatAt = sent.at() + (tenures.isEmpty() ? Intervals.idleHeartbeat(lease) : lease.heartbeat());
             othersFirst = now >= beatAt;
             hindered = false;
         } else {
             distrust(ProtocolProblems.lockGone());
         }
-    }
-
-    Sent trustFromOf(Sent sent, long receivedAt) {
-        return sent;
     }
 
     private void got(Reply.Got got, Sent sent, long now) {
@@ -630,7 +598,12 @@ public class PostgresProtocol {
             boolean wanted = !contest.claims.isEmpty();
             long claim = wanted ? contest.claims.get(0) : -1;
             Tenure held = new Tenure(
-                    ++lastHold, claim, lock, trustFromOf(sent, now), settleFromOf(sent, now), lasting.contains(claim));
+                    ++lastHold,
+                    claim,
+                    lock,
+                    rules.trustedFrom(sent, now),
+                    rules.settlesFrom(sent, now),
+                    lasting.contains(claim));
             contest.held = held;
             tenures.add(held);
             if (!wanted) {
@@ -643,10 +616,6 @@ public class PostgresProtocol {
             markBy = now + lease.replyLimit();
         }
         tries.got(got.locks());
-    }
-
-    long settleFromOf(Sent sent, long receivedAt) {
-        return receivedAt;
     }
 
     private void began(Request.Begin begin, Reply.Began began) {
@@ -690,7 +659,7 @@ public class PostgresProtocol {
     }
 
     private void expect(Collection<LockId> wanted, Set<LockId> done) {
-        if (!done.containsAll(wanted)) {
+        if (!rules.holdsAll(wanted, done)) {
             distrust(ProtocolProblems.lockGone());
         }
     }

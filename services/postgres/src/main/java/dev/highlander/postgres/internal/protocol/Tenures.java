@@ -127,10 +127,9 @@ final class Tenures {
         return first(byPhase(phase), most, fits);
     }
 
-    /** The first {@code most} that were given up and are in one of these phases. */
-    List<Tenure> givenUpIn(int most, Phase... phases) {
-        List<Phase> wanted = List.of(phases);
-        return first(givenUp, most, held -> wanted.contains(held.phase()));
+    /** Returns the first {@code most} tenures that were given up and fit. */
+    List<Tenure> givenUp(int most, Predicate<Tenure> fits) {
+        return first(givenUp, most, fits);
     }
 
     /** Uses no stream, because the first use of streams is slow and may be during a takeover. */

@@ -16,6 +16,7 @@ import dev.highlander.postgres.internal.certificate.LifelineProof;
 import dev.highlander.postgres.internal.protocol.AnnouncementFormat;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
+import dev.highlander.postgres.internal.protocol.PostgresRules;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.protocol.Request;
 import dev.highlander.spi.Closing;
@@ -109,7 +110,8 @@ final class TakeoverRehearsal implements Claimant {
         if (other == null) {
             return false;
         }
-        Certificates certificates = new Certificates(Lease.DEFAULT.nanos(), () -> new byte[LifelineProof.NONCE]);
+        Certificates certificates =
+                new Certificates(new PostgresRules(), Lease.DEFAULT.nanos(), () -> new byte[LifelineProof.NONCE]);
         certificates.watch(Set.of(other), 0);
         certificates.connected(1, HERE, 0);
         for (Certificates.Action action : certificates.takeActions()) {

@@ -6,6 +6,7 @@ import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.ListenAddress;
 import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.certificate.Certificates.Action;
+import dev.highlander.postgres.internal.protocol.PostgresRules;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +25,8 @@ class CertificatesTest {
 
     private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.9", 40_000);
 
-    private final Certificates certificates = new Certificates(LEASE, () -> new byte[LifelineProof.NONCE]);
+    private final Certificates certificates =
+            new Certificates(new PostgresRules(), LEASE, () -> new byte[LifelineProof.NONCE]);
     private long now = SECOND;
 
     private static Announcement announced(String run, String at) {

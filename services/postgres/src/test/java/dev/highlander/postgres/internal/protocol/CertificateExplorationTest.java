@@ -279,7 +279,7 @@ class CertificateExplorationTest {
                     continue;
                 }
                 String name = field.getName();
-                if (Set.of("lease", "nonces", "connections", "lastConnection", "actions", "from")
+                if (Set.of("rules", "lease", "nonces", "connections", "lastConnection", "actions", "from")
                         .contains(name)) {
                     continue; // constants, or known from the rest
                 }

@@ -23,56 +23,52 @@ import java.util.function.Supplier;
 final class CertificateMutants {
     private CertificateMutants() {}
 
-    static final Listening REAL = new Listening(PostgresProtocol::new, Certificates::new, Flaw.NONE);
+    private static final SimLifelines.Makers CERTIFICATES = with(new PostgresRules());
+
+    static final Listening REAL = new Listening(PostgresProtocol::new, CERTIFICATES, Flaw.NONE);
 
     static Map<String, Listening> all() {
         Map<String, Listening> all = new LinkedHashMap<>();
-        all.put("takes a refusal at an address that never answered", certificates(NeverAnswered::new));
-        all.put("takes a refusal where it answered longer ago than a lease", certificates(LongAgo::new));
+        all.put("takes a refusal at an address that never answered", certificates(with(new NeverAnswered())));
+        all.put("takes a refusal where it answered longer ago than a lease", certificates(with(new LongAgo())));
         all.put("takes the end of a connection for death", certificates(EndIsDeath::new));
         all.put("takes a reset for a refusal", certificates(ResetIsRefusal::new));
-        all.put("takes a reset for an orderly end", certificates(ResetIsEnd::new));
+        all.put("takes a reset for an orderly end", certificates(with(new ResetIsEnd())));
         all.put(
                 "proves only one end of a connection",
-                new Listening(PostgresProtocol::new, Certificates::new, Flaw.PROOF_OF_ONE_END));
+                new Listening(PostgresProtocol::new, CERTIFICATES, Flaw.PROOF_OF_ONE_END));
         all.put(
                 "takes the death of an earlier holder for that of the last",
-                new Listening(AnyHolder::new, Certificates::new, Flaw.NONE));
-        all.put(
-                "says that it runs while it only settles",
-                new Listening(TellsTooEarly::new, Certificates::new, Flaw.NONE));
+                new Listening(AnyHolder::new, CERTIFICATES, Flaw.NONE));
+        all.put("says that it runs while it only settles", new Listening(TellsTooEarly::new, CERTIFICATES, Flaw.NONE));
         all.put(
                 "takes the death of whoever was at an address for that of who is there now",
-                new Listening(ByAddress::new, Certificates::new, Flaw.NONE));
+                new Listening(ByAddress::new, CERTIFICATES, Flaw.NONE));
         all.put(
                 "closes its listener before its child is down",
-                new Listening(PostgresProtocol::new, Certificates::new, Flaw.CLOSED_BEFORE_THE_CHILD));
+                new Listening(PostgresProtocol::new, CERTIFICATES, Flaw.CLOSED_BEFORE_THE_CHILD));
         return all;
+    }
+
+    private static SimLifelines.Makers with(PostgresRules rules) {
+        return (lease, nonces) -> new Certificates(rules, lease, nonces);
     }
 
     private static Listening certificates(SimLifelines.Makers makers) {
         return new Listening(PostgresProtocol::new, makers, Flaw.NONE);
     }
 
-    private static final class NeverAnswered extends Certificates {
-        NeverAnswered(long lease, Supplier<byte[]> nonces) {
-            super(lease, nonces);
-        }
-
+    private static final class NeverAnswered extends PostgresRules {
         @Override
-        public boolean provesOf(Refusal refusal) {
+        public boolean provesDeath(boolean answered, long age, long leaseNanos, boolean hungUp) {
             return true;
         }
     }
 
-    private static final class LongAgo extends Certificates {
-        LongAgo(long lease, Supplier<byte[]> nonces) {
-            super(lease, nonces);
-        }
-
+    private static final class LongAgo extends PostgresRules {
         @Override
-        public boolean provesOf(Refusal refusal) {
-            return super.provesOf(new Refusal(refusal.answered(), 0, refusal.ended()));
+        public boolean provesDeath(boolean answered, long age, long leaseNanos, boolean hungUp) {
+            return super.provesDeath(answered, 0, leaseNanos, hungUp);
         }
     }
 
@@ -80,7 +76,7 @@ final class CertificateMutants {
         private final List<Action> actions = new ArrayList<>();
 
         EndIsDeath(long lease, Supplier<byte[]> nonces) {
-            super(lease, nonces);
+            super(new PostgresRules(), lease, nonces);
         }
 
         @Override
@@ -104,20 +100,16 @@ final class CertificateMutants {
         }
     }
 
-    private static final class ResetIsEnd extends Certificates {
-        ResetIsEnd(long lease, Supplier<byte[]> nonces) {
-            super(lease, nonces);
-        }
-
+    private static final class ResetIsEnd extends PostgresRules {
         @Override
-        public boolean endsOf(boolean orderly) {
+        public boolean isHangUp(boolean orderly) {
             return true;
         }
     }
 
     private static final class ResetIsRefusal extends Certificates {
         ResetIsRefusal(long lease, Supplier<byte[]> nonces) {
-            super(lease, nonces);
+            super(new PostgresRules(), lease, nonces);
         }
 
         @Override

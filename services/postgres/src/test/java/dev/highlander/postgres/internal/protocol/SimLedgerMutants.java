@@ -21,16 +21,16 @@ final class SimLedgerMutants {
         SimOptions kept = SimOptions.real().kept(Kept.ALWAYS);
         SimOptions switched = SimOptions.real().kept(Kept.SWITCHED);
         all.put("reads the ledger before it has the lock", new Mutant(kept.protocol(ReadBeforeTheGrant::new), 10000));
-        all.put("goes by a row of another timeline", new Mutant(kept.protocol(AnyTimeline::new), 10000));
+        all.put("goes by a row of another timeline", new Mutant(kept.rules(new AnyTimeline()), 10000));
         all.put(
                 "is let in without the ledger",
                 new Mutant(kept.mistake(Mistake.LETS_A_NODE_IN_THAT_KEEPS_NO_LEDGER), 1000));
         all.put(
                 "writes clean to whatever term is last",
                 new Mutant(kept.unguarded().mistake(Mistake.CLEAN_OF_WHATEVER_TERM_IS_LAST), 10000));
-        all.put("takes no row for clean", new Mutant(switched.protocol(NoRowIsClean::new), 10000));
-        all.put("says that a namespace is open at once", new Mutant(switched.protocol(OpenAtOnce::new), 10000));
-        all.put("settles for its own lease", new Mutant(kept.protocol(OwnLease::new), 10000));
+        all.put("takes no row for clean", new Mutant(switched.rules(new NoRowIsClean()), 10000));
+        all.put("says that a namespace is open at once", new Mutant(switched.rules(new OpenAtOnce()), 10000));
+        all.put("settles for its own lease", new Mutant(kept.rules(new OwnLease()), 10000));
         all.put(
                 "starts before its row is written",
                 new Mutant(kept.mistake(Mistake.STARTS_BEFORE_ITS_ROW_IS_WRITTEN), 10000));
@@ -39,54 +39,33 @@ final class SimLedgerMutants {
                 new Mutant(kept.mistake(Mistake.TOKEN_WITHOUT_ITS_EPOCH).aim(Kind.PROMOTE, Moment.STARTED), 1000));
     }
 
-    private static final class AnyTimeline extends PostgresProtocol {
-        AnyTimeline(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class AnyTimeline extends PostgresRules {
         @Override
-        Optional<Lease> leaseLeftOf(LedgerView ledger, LockId lock) {
+        Optional<Lease> leaseLeft(LedgerView ledger, LockId lock, Lease own) {
             LedgerRow row = ledger.last().get(lock);
-            return row == null
-                    ? super.leaseLeftOf(ledger, lock)
-                    : super.leaseLeftOf(
-                            new LedgerView(row.written(), ledger.open(), ledger.ceiling(), ledger.last()), lock);
+            Lineage present = row == null ? ledger.present() : row.written();
+            return super.leaseLeft(new LedgerView(present, ledger.open(), ledger.ceiling(), ledger.last()), lock, own);
         }
     }
 
-    private static final class NoRowIsClean extends PostgresProtocol {
-        NoRowIsClean(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class NoRowIsClean extends PostgresRules {
         @Override
-        Optional<Lease> leaseLeftOf(LedgerView ledger, LockId lock) {
-            return ledger.last().containsKey(lock) ? super.leaseLeftOf(ledger, lock) : Optional.empty();
+        Optional<Lease> leaseLeft(LedgerView ledger, LockId lock, Lease own) {
+            return ledger.last().containsKey(lock) ? super.leaseLeft(ledger, lock, own) : Optional.empty();
         }
     }
 
-    private static final class OpenAtOnce extends PostgresProtocol {
-        OpenAtOnce(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class OpenAtOnce extends PostgresRules {
         @Override
-        long openAtOf(Lease ceiling, long connectedAt) {
+        long opensAt(Lease ceiling, long connectedAt) {
             return connectedAt;
         }
     }
 
-    private static final class OwnLease extends PostgresProtocol {
-        private final Lease lease;
-
-        OwnLease(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-            this.lease = lease;
-        }
-
+    private static final class OwnLease extends PostgresRules {
         @Override
-        Optional<Lease> leaseLeftOf(LedgerView ledger, LockId lock) {
-            return super.leaseLeftOf(ledger, lock).map(left -> lease);
+        Optional<Lease> leaseLeft(LedgerView ledger, LockId lock, Lease own) {
+            return super.leaseLeft(ledger, lock, own).map(left -> own);
         }
     }
 

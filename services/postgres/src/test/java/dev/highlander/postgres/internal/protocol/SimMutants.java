@@ -6,14 +6,14 @@ import dev.highlander.postgres.internal.protocol.SimFault.Kind;
 import dev.highlander.postgres.internal.protocol.SimFault.Moment;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
 import dev.highlander.spi.Sent;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 
 /** Plausible mistakes, one rule dropped in each. */
 final class SimMutants {
@@ -43,30 +43,34 @@ final class SimMutants {
 
     private static void ofTheProtocol(Map<String, Mutant> all) {
         SimOptions real = real();
-        all.put("starts without a settle", new Mutant(real.protocol(NoSettle::new), 100));
+        all.put("starts without a settle", new Mutant(real.rules(new NoSettle()), 100));
         all.put(
                 "settles for one lease only",
-                new Mutant(real.protocol(SettleTooShort::new).grim(), 3000));
+                new Mutant(real.rules(new SettleTooShort()).grim(), 3000));
         all.put(
                 "settles from the sending of the try",
-                new Mutant(real.protocol(SettleFromSending::new).grim(), 3000));
-        all.put("settles from its connection on", new Mutant(real.protocol(SettleFromConnecting::new), 1000));
-        all.put("carries a settle over to another hold", new Mutant(real.protocol(SettleCarriedOver::new), 1000));
+                new Mutant(real.rules(new SettleFromSending()).grim(), 3000));
+        all.put(
+                "settles from its connection on",
+                new Mutant(real.protocol(Remembering.protocols(SettleFromConnecting::new)), 1000));
+        all.put(
+                "carries a settle over to another hold",
+                new Mutant(real.protocol(Remembering.protocols(SettleCarriedOver::new)), 1000));
         all.put(
                 "does not settle after its own session was ended",
-                new Mutant(real.protocol(NoSettleAfterEnd::new), 1000));
-        all.put("trusts from the reply on", new Mutant(real.protocol(TrustFromReply::new), 10000));
-        all.put("does not look at what a check says", new Mutant(real.protocol(ChecksIgnored::new), 1000));
+                new Mutant(real.protocol(Remembering.protocols(NoSettleAfterEnd::new)), 1000));
+        all.put("trusts from the reply on", new Mutant(real.rules(new TrustFromReply()), 10000));
+        all.put("does not look at what a check says", new Mutant(real.rules(new ChecksIgnored()), 1000));
         all.put("takes any reply for a check", new Mutant(real.protocol(AnyReplyIsACheck::new), 10000));
-        all.put("keeps evidence over a reconnect", new Mutant(real.protocol(EvidenceKept::new), 2000));
-        all.put("takes any clean for evidence, whatever ran since", new Mutant(real.protocol(RunNotHeard::new), 1000));
+        all.put("keeps evidence over a reconnect", new Mutant(real.rules(new EvidenceKept()), 2000));
+        all.put("takes any clean for evidence, whatever ran since", new Mutant(real.rules(new RunNotHeard()), 1000));
         all.put("does not wait for its mark", new Mutant(real.protocol(MarkNotAwaited::new), 5000));
-        all.put("takes another's mark for its own", new Mutant(real.protocol(AnyMark::new), 10000));
-        all.put("says clean of a term that never ran", new Mutant(real.protocol(CleanBeforeRun::new), 10000));
+        all.put("takes another's mark for its own", new Mutant(real.rules(new AnyMark()), 10000));
+        all.put("says clean of a term that never ran", new Mutant(real.rules(new CleanBeforeRun()), 10000));
         all.put(
                 "says clean of an earlier session's term",
                 new Mutant(real.protocol(CleanOnAnotherSession::new), 10000));
-        all.put("does not look at what run says", new Mutant(real.protocol(RunIgnored::new), 10000));
+        all.put("does not look at what run says", new Mutant(real.rules(new RunIgnored()), 10000));
         all.put("says run and clean of locks it does not hold", new Mutant(real.unguarded(), 10000));
         all.put(
                 "takes what it holds again, so that locks stack",
@@ -81,7 +85,7 @@ final class SimMutants {
                 new Mutant(
                         SimOptions.real()
                                 .kept(SimKeeping.Kept.NEVER_WITH_SEVERAL_LEASES)
-                                .protocol(AnyLease::new),
+                                .rules(new AnyLease()),
                         10000));
     }
 
@@ -114,105 +118,70 @@ final class SimMutants {
         return new Mutant(real().mistake(mistake), seeds);
     }
 
-    /** It takes the lease that another node names for its own. */
-    private static final class AnyLease extends PostgresProtocol {
-        private final long millis;
-
-        AnyLease(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-            millis = lease.length().toMillis();
-        }
-
+    private static final class AnyLease extends PostgresRules {
         @Override
-        public void heard(int sender, String payload, long now) {
-            super.heard(sender, payload.replaceFirst("^(run \\S+ \\S+) \\d+", "$1 " + millis), now);
+        boolean toleratesLease(long otherMillis, Lease own, boolean keepsLedger) {
+            return true;
         }
     }
 
-    private static final class NoSettle extends PostgresProtocol {
-        NoSettle(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class NoSettle extends PostgresRules {
         @Override
-        long startNotBeforeOf(boolean evidence, Lease before, long settlesFrom, long now) {
+        long startNotBefore(boolean proven, Lease earlier, long settlesFrom, long now) {
             return now;
         }
     }
 
-    private static final class SettleTooShort extends PostgresProtocol {
-        SettleTooShort(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class SettleTooShort extends PostgresRules {
         @Override
-        long startNotBeforeOf(boolean evidence, Lease before, long settlesFrom, long now) {
-            return evidence ? now : settlesFrom + before.nanos();
+        long startNotBefore(boolean proven, Lease earlier, long settlesFrom, long now) {
+            return proven ? now : settlesFrom + earlier.nanos();
         }
     }
 
-    private static final class SettleFromSending extends PostgresProtocol {
-        SettleFromSending(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class SettleFromSending extends PostgresRules {
         @Override
-        long settleFromOf(Sent sent, long receivedAt) {
+        long settlesFrom(Sent sent, long receivedAt) {
             return sent.at();
         }
     }
 
-    private static final class SettleCarriedOver extends PostgresProtocol {
+    private static final class SettleCarriedOver extends Remembering {
         private long first = Long.MAX_VALUE;
 
-        SettleCarriedOver(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
         @Override
-        long settleFromOf(Sent sent, long receivedAt) {
+        long settlesFrom(Sent sent, long receivedAt) {
             first = Math.min(first, receivedAt);
             return first;
         }
 
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
+        void replied(Request request) {
             if (request instanceof Request.Begin) {
                 first = Long.MAX_VALUE;
             }
-            super.reply(request, reply, sent, now);
         }
     }
 
-    private static final class TrustFromReply extends PostgresProtocol {
-        TrustFromReply(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class TrustFromReply extends PostgresRules {
         @Override
-        Sent trustFromOf(Sent sent, long receivedAt) {
+        Sent trustedFrom(Sent sent, long receivedAt) {
             return new Sent(receivedAt, sent.leap());
         }
     }
 
-    private static final class ChecksIgnored extends PostgresProtocol {
-        ChecksIgnored(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class ChecksIgnored extends PostgresRules {
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
-            super.reply(request, request instanceof Request.Beat ? new Reply.Checked(true) : reply, sent, now);
+        boolean confirms(Reply.Checked check) {
+            return true;
         }
     }
 
-    private static final class EvidenceKept extends PostgresProtocol {
-        EvidenceKept(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class EvidenceKept extends PostgresRules {
         @Override
-        void forgetWhatWasHeard() {}
+        boolean evidenceOutlivesSession() {
+            return true;
+        }
     }
 
     private static final class MarkNotAwaited extends PostgresProtocol {
@@ -238,68 +207,39 @@ final class SimMutants {
     }
 
     /** It cleans what it gives up while settling, and those who have heard no run take its word for it. */
-    private static final class CleanBeforeRun extends PostgresProtocol {
-        private Request.Unlock unlock;
-
-        CleanBeforeRun(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class CleanBeforeRun extends PostgresRules {
         @Override
-        public Request next(long now) {
-            Request request = super.next(now);
-            if (request instanceof Request.Unlock next) {
-                unlock = next;
-                return new Request.Clean(next.locks().stream()
-                        .map(lock -> new Request.Term(lock, 0))
-                        .toList());
-            }
-            unlock = null;
-            return request;
-        }
-
-        @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
-            super.reply(unlock == null ? request : unlock, reply, sent, now);
+        boolean saysClean(Phase phase) {
+            return super.saysClean(phase) || phase == Phase.GRANTED || phase == Phase.HEARD || phase == Phase.SETTLING;
         }
     }
 
-    private static final class SettleFromConnecting extends PostgresProtocol {
+    private static final class SettleFromConnecting extends Remembering {
         private long connectedAt;
 
-        SettleFromConnecting(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
         @Override
-        public void connected(int backendPid, long now) {
+        void connected(long now) {
             connectedAt = now;
-            super.connected(backendPid, now);
         }
 
         @Override
-        long settleFromOf(Sent sent, long receivedAt) {
+        long settlesFrom(Sent sent, long receivedAt) {
             return connectedAt;
         }
     }
 
     /** "The server went down, and everybody's session with it." */
-    private static final class NoSettleAfterEnd extends PostgresProtocol {
+    private static final class NoSettleAfterEnd extends Remembering {
         private boolean ended;
 
-        NoSettleAfterEnd(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
         @Override
-        public void disconnected(Loss why) {
+        void disconnected() {
             ended = true;
-            super.disconnected(why);
         }
 
         @Override
-        long startNotBeforeOf(boolean evidence, Lease before, long settlesFrom, long now) {
-            return ended ? now : super.startNotBeforeOf(evidence, before, settlesFrom, now);
+        long startNotBefore(boolean proven, Lease earlier, long settlesFrom, long now) {
+            return super.startNotBefore(proven || ended, earlier, settlesFrom, now);
         }
     }
 
@@ -318,35 +258,17 @@ final class SimMutants {
         }
     }
 
-    private static final class RunNotHeard extends PostgresProtocol {
-        RunNotHeard(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class RunNotHeard extends PostgresRules {
         @Override
-        public void heard(int sender, String payload, long now) {
-            if (!payload.startsWith("run ")) {
-                super.heard(sender, payload, now);
-            }
+        boolean replaces(LastHeard.Said last, LastHeard.Said next) {
+            return next.clean();
         }
     }
 
-    private static final class AnyMark extends PostgresProtocol {
-        private int backend;
-
-        AnyMark(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class AnyMark extends PostgresRules {
         @Override
-        public void connected(int backendPid, long now) {
-            backend = backendPid;
-            super.connected(backendPid, now);
-        }
-
-        @Override
-        public void heard(int sender, String payload, long now) {
-            super.heard(payload.startsWith("mark ") ? backend : sender, payload, now);
+        boolean isOwnMark(int sender, int ownBackend) {
+            return true;
         }
     }
 
@@ -393,23 +315,10 @@ final class SimMutants {
     }
 
     /** "If it said nothing there was nothing to say." */
-    private static final class RunIgnored extends PostgresProtocol {
-        RunIgnored(Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(lease, leaseLock, random);
-        }
-
+    private static final class RunIgnored extends PostgresRules {
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
-            if (request instanceof Request.Begin begin && reply instanceof Reply.Began begun) {
-                Map<LockId, Long> tokens = new HashMap<>(begun.tokens());
-                begin.locks().forEach(lock -> tokens.putIfAbsent(lock, Long.MAX_VALUE));
-                super.reply(request, new Reply.Began(tokens), sent, now);
-            } else if (request instanceof Request.Run run && reply instanceof Reply.Did) {
-                Set<LockId> all = run.terms().stream().map(Request.Term::lock).collect(Collectors.toSet());
-                super.reply(request, new Reply.Did(all), sent, now);
-            } else {
-                super.reply(request, reply, sent, now);
-            }
+        boolean holdsAll(Collection<LockId> asked, Set<LockId> done) {
+            return true;
         }
     }
 
@@ -526,5 +435,45 @@ final class SimMutants {
 
         @Override
         public void disconnected(Loss why) {}
+    }
+
+    /** Rules whose mistake is to remember something. Each node has its own. */
+    private abstract static class Remembering extends PostgresRules {
+        void connected(long now) {}
+
+        void disconnected() {}
+
+        void replied(Request request) {}
+
+        static SimOptions.Protocols protocols(Supplier<Remembering> rules) {
+            return (lease, leaseLock, random) -> new Reminding(rules.get(), lease, leaseLock, random);
+        }
+    }
+
+    private static final class Reminding extends PostgresProtocol {
+        private final Remembering memory;
+
+        Reminding(Remembering memory, Lease lease, LockId leaseLock, DoubleSupplier random) {
+            super(memory, lease, leaseLock, random);
+            this.memory = memory;
+        }
+
+        @Override
+        public void connected(int backendPid, long now) {
+            memory.connected(now);
+            super.connected(backendPid, now);
+        }
+
+        @Override
+        public void disconnected(Loss why) {
+            memory.disconnected();
+            super.disconnected(why);
+        }
+
+        @Override
+        public void reply(Request request, Reply reply, Sent sent, long now) {
+            memory.replied(request);
+            super.reply(request, reply, sent, now);
+        }
     }
 }

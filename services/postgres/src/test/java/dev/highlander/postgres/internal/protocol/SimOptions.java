@@ -100,6 +100,11 @@ record SimOptions(
         return new SimOptions(other, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, only);
     }
 
+    /** All nodes share {@code rules}, so they must have no state. */
+    SimOptions rules(PostgresRules rules) {
+        return protocol((lease, leaseLock, random) -> new PostgresProtocol(rules, lease, leaseLock, random));
+    }
+
     SimOptions drift(double rate) {
         return new SimOptions(protocol, rate, whenStuck, guarded, mistake, beyond, worst, aim, kept, only);
     }

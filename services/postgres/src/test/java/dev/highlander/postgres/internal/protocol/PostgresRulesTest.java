@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What counts of what the ledger says: rule 7 of the specification in {@code proof/spec}. */
-class LedgerViewTest {
+/** Rule 7, row by row. The other rules are tested through the protocol, in {@link PostgresProtocolRulesTest}. */
+class PostgresRulesTest {
     private static final LockId KEY = LockId.of(42);
 
     /** A history as {@code "system/timeline"}, or null for an empty text. */
@@ -51,7 +51,7 @@ class LedgerViewTest {
                 end == null ? Map.of() : Map.of(KEY, new LedgerRow(end, lease(5), lineage(written)));
         LedgerView view = new LedgerView(lineage("7/3"), lineage(open), lease(30), last);
 
-        assertThat(view.leaseLeft(KEY, lease(own)))
+        assertThat(new PostgresRules().leaseLeft(view, KEY, lease(own)))
                 .as(why)
                 .isEqualTo(left == 0 ? Optional.empty() : Optional.of(lease(left)));
     }

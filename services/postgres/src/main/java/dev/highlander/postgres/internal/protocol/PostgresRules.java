@@ -1,0 +1,132 @@
+package dev.highlander.postgres.internal.protocol;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.protocol.LastHeard.Said;
+import dev.highlander.spi.Sent;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The safety rules of locks on Postgres, numbered as in {@code proof/spec/README.md}. Their other parts are the order of
+ * the {@linkplain Phase phases}, the conditions of the statements in {@code Sql} and {@code LedgerSql}, and {@code
+ * Admission}.
+ *
+ * <p>Each method depends on its arguments alone. Tests override one at a time, and the simulation or the exploration must
+ * then find two running copies. Some parameters exist only for these mutants.
+ */
+public class PostgresRules {
+    /** Rule 1: a grant is judged only after this session has heard the mark that it sent with the grant. */
+    boolean isOwnMark(int sender, int ownBackend) {
+        return sender == ownBackend;
+    }
+
+    /** Rule 1: every {@code run} counts. After a {@code run}, only the {@code clean} of the same term counts. */
+    boolean replaces(@Nullable Said last, Said next) {
+        return !next.clean()
+                || last == null
+                || last.clean()
+                || (last.backend() == next.backend() && last.token() == next.token());
+    }
+
+    /** Rule 1: there is evidence if the last message about the lock before the mark is {@code clean}. */
+    boolean isEvidence(@Nullable Said last) {
+        return last != null && last.clean();
+    }
+
+    /** Rule 1: evidence ends with its session, because nobody listens between two sessions. */
+    boolean evidenceOutlivesSession() {
+        return false;
+    }
+
+    /**
+     * Rules 2 and 5: a term begins at once if every earlier child is proven to be down, and otherwise after a settle.
+     *
+     * @param earlier the longest lease that an earlier child may have
+     */
+    long startNotBefore(boolean proven, Lease earlier, long settlesFrom, long now) {
+        return proven ? now : settlesFrom + earlier.settle();
+    }
+
+    /** Rule 3: only a term that has begun sends {@code clean}. A hold that is given up earlier is only unlocked. */
+    boolean saysClean(Phase phase) {
+        return phase == Phase.BEGUN || phase == Phase.STARTABLE;
+    }
+
+    /** Rule 4: a statement acts only on locks that this session holds. A lock that it leaves out is lost. */
+    boolean holdsAll(Collection<LockId> asked, Set<LockId> done) {
+        return done.containsAll(asked);
+    }
+
+    /** Rule 5: the settle counts from the receipt of the grant. Nobody knows when the server took the lock. */
+    long settlesFrom(Sent sent, long receivedAt) {
+        return receivedAt;
+    }
+
+    /** Rule 6: trust counts from the sending of a try or a check. Nobody knows when the server executed it. */
+    Sent trustedFrom(Sent sent, long receivedAt) {
+        return sent;
+    }
+
+    /** Rule 6: a check extends trust only if the server is a primary and shows exactly the locks of this session. */
+    boolean confirms(Reply.Checked check) {
+        return check.good();
+    }
+
+    /**
+     * Rule 7: returns the longest lease that an earlier child may still have, or empty if all of them are down.
+     *
+     * <p>A row counts only if it was written in the server's present history, because a promotion may have lost later
+     * rows. A missing row counts only once the namespace is open.
+     */
+    Optional<Lease> leaseLeft(LedgerView ledger, LockId lock, Lease own) {
+        Optional<Lease> longest = Optional.of(own.nanos() > ledger.ceiling().nanos() ? own : ledger.ceiling());
+        LedgerRow row = ledger.last().get(lock);
+        if (row == null) {
+            return ledger.present().equals(ledger.open()) ? Optional.empty() : longest;
+        }
+        if (!ledger.present().equals(row.written())) {
+            return longest;
+        }
+        return switch (row.end()) {
+            case CLEAN -> Optional.empty();
+            case HELD -> Optional.of(row.lease());
+            case LOST -> longest;
+        };
+    }
+
+    /**
+     * Rule 7: a session opens its namespace after a settle of the longest lease. By then, every child is down that was
+     * started without the ledger or in an earlier history of the server.
+     */
+    long opensAt(Lease ceiling, long connectedAt) {
+        return connectedAt + ceiling.settle();
+    }
+
+    /** Rule 8: only an orderly end of a connection points to a death. A firewall or another machine can cause a reset. */
+    public boolean isHangUp(boolean orderly) {
+        return orderly;
+    }
+
+    /**
+     * Rule 8: a refused connection proves the death of a run that answered at that address within a lease and then hung up.
+     *
+     * @param answered whether the run has answered at the address, and no other run has since
+     * @param age the time since the sending of the last challenge that it answered
+     */
+    public boolean provesDeath(boolean answered, long age, long leaseNanos, boolean hungUp) {
+        return answered && age <= leaseNanos && hungUp;
+    }
+
+    /** Rule 8: a certificate ends a settle only if the dead run was the lock's last one at the mark, and still is. */
+    boolean endsSettle(RunId dead, @Nullable RunId lastAtMark, @Nullable RunId last) {
+        return dead.equals(lastAtMark) && dead.equals(last);
+    }
+
+    /** Rule 9: without a ledger, each node settles for its own lease. So all nodes need the same one. */
+    boolean toleratesLease(long otherMillis, Lease own, boolean keepsLedger) {
+        return keepsLedger || otherMillis == own.length().toMillis();
+    }
+}
