@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks for keys that are held elsewhere in the same database: in the tables of another schema, or by {@code PostgresLocks}.
  * This limits the damage of a wrong setup, and guarantees nothing: two nodes that take a key at the same moment both get it.
+ * {@code JdbcNeighbours} in the Postgres module makes the opposite check.
  */
 final class OtherAuthorities {
     /** Writes each advisory lock as {@link Key#parse} reads it. */

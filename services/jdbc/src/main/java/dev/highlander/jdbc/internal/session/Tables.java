@@ -153,7 +153,8 @@ public final class Tables {
                 rows.isEmpty() ? 0 : rows.get(0).getValue());
     }
 
-    static NodeRow nodeRow(ResultSet row) throws SQLException {
+    /** Reads the first four columns, which are those of {@link TableSql#POLL}. */
+    public static NodeRow nodeRow(ResultSet row) throws SQLException {
         return new NodeRow(row.getString(1), row.getLong(2), row.getLong(3), row.getLong(4) * MILLI);
     }
 
