@@ -61,8 +61,7 @@ public final class DatabaseUrl {
      * @throws IllegalArgumentException if it is to no Postgres database, or fails to tell
      */
     public static Optional<DatabaseUrl> of(DataSource source) {
-        return Optional.ofNullable(DataSourceSettings.read(Objects.requireNonNull(source, "source")))
-                .map(DatabaseUrl::new);
+        return DataSourceSettings.read(Objects.requireNonNull(source, "source")).map(DatabaseUrl::new);
     }
 
     /** {@code jdbc:postgresql://host:port,host:port/database}; user, password and all parameters are properties. */

@@ -1,35 +1,27 @@
 package dev.highlander.jdbc.internal.connection;
 
-import java.lang.reflect.Method;
+import dev.highlander.jdbc.internal.connection.PoolSettings.LogIn;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Connections to where a data source leads.
+ * Opens connections to the database of a data source.
  *
- * <p>An exhausted pool must not cost a node its keys. So the URL and the log-in of the usual pools are read, and the
- * connection is made beside the pool. Any other data source gives a connection, which is kept. So does a pool that does more
- * than to log in, since Highlander would look for its tables in another schema.
+ * <p>An exhausted pool must not cost a node its keys, so a connection is made beside the pool where that is safe. It is safe only if
+ * the pool does nothing but log in: otherwise Highlander might look for its tables in another schema. Any other data source gives a
+ * connection, which is kept.
  */
 public final class DataSourceConnector implements Connector {
-    private final DataSource source;
-
-    /** A kind of pool, its getters for the log-in, and the getters of settings that only the pool itself can apply. */
-    private record Pool(String type, String url, String user, String password, String properties, List<String> more) {}
+    /** A kind of pool, and the getters of all settings that only the pool itself can apply. */
+    private record Pool(String type, List<String> ownSettings) {}
 
     private static final List<Pool> POOLS = List.of(
             new Pool(
-                    "com.zaxxer.hikari.HikariDataSource",
-                    "getJdbcUrl",
-                    "getUsername",
-                    "getPassword",
-                    "getDataSourceProperties",
+                    PoolSettings.HIKARI,
                     List.of(
                             "getCatalog",
                             "getSchema",
@@ -37,13 +29,9 @@ public final class DataSourceConnector implements Connector {
                             "getCredentialsProvider",
                             "getDataSource",
                             "getDataSourceClassName")),
-            new Pool(
-                    "org.apache.tomcat.jdbc.pool.DataSource",
-                    "getUrl",
-                    "getUsername",
-                    "getPoolProperties.getPassword", // the pool's own getter hides it
-                    "getDbProperties",
-                    List.of("getDefaultCatalog", "getInitSQL", "getDataSource")));
+            new Pool(PoolSettings.TOMCAT, List.of("getDefaultCatalog", "getInitSQL", "getDataSource")));
+
+    private final DataSource source;
 
     public DataSourceConnector(DataSource source) {
         this.source = source;
@@ -60,66 +48,33 @@ public final class DataSourceConnector implements Connector {
         return besideThePool().map(UrlConnector::where).orElse(source.getClass().getSimpleName());
     }
 
-    /** Read anew each time, since a password may change. */
+    /** Reads the pool anew each time, since a password may change. */
     private Optional<UrlConnector> besideThePool() {
-        for (Pool pool : POOLS) {
-            try {
-                Class<?> type =
-                        Class.forName(pool.type, false, source.getClass().getClassLoader());
-                Object found =
-                        type.isInstance(source) ? source : source.isWrapperFor(type) ? source.unwrap(type) : null;
-                if (found != null) {
-                    return read(pool, type, found);
+        try {
+            for (Pool kind : POOLS) {
+                Optional<DataSource> found = PoolSettings.pool(source, kind.type);
+                if (found.isPresent()) {
+                    return found.filter(pool -> Getters.STRICT.first(pool, kind.ownSettings, any -> true) == null)
+                            .flatMap(PoolSettings::of)
+                            .filter(settings -> settings.inner() == null && hasDriver(settings.url()))
+                            .map(DataSourceConnector::connector);
                 }
-            } catch (ReflectiveOperationException | SQLException | RuntimeException | LinkageError e) {
-                // It is another kind, or does not tell.
             }
+        } catch (RuntimeException | LinkageError e) {
+            // The pool does not tell its settings.
         }
         return Optional.empty();
     }
 
-    private static Optional<UrlConnector> read(Pool pool, Class<?> type, Object from)
-            throws ReflectiveOperationException {
-        for (String setting : pool.more) {
-            if (read(type, from, setting) != null) {
-                return Optional.empty();
-            }
+    private static UrlConnector connector(PoolSettings settings) {
+        LogIn logIn = settings.logIn();
+        if (logIn.user() != null) {
+            logIn.properties().put("user", logIn.user());
         }
-        if (!(read(type, from, pool.url) instanceof String url) || !hasDriver(url)) {
-            return Optional.empty();
+        if (logIn.password() != null) {
+            logIn.properties().put("password", logIn.password());
         }
-        Properties properties = new Properties();
-        if (read(type, from, pool.properties) instanceof Properties more) {
-            properties.putAll(more);
-        }
-        if (read(type, from, pool.user) instanceof String user) {
-            properties.put("user", user);
-        }
-        if (read(type, from, pool.password) instanceof String password) {
-            properties.put("password", password);
-        }
-        return Optional.of(new UrlConnector(url, properties));
-    }
-
-    /**
-     * Calls one getter after the other, as {@code type} declares them, since the class of the object may be hidden. Null if
-     * this version of the pool lacks one.
-     */
-    private static @Nullable Object read(Class<?> type, Object from, String getters)
-            throws ReflectiveOperationException {
-        Class<?> declared = type;
-        Object value = from;
-        for (String getter : getters.split("\\.", -1)) {
-            Method method;
-            try {
-                method = declared.getMethod(getter);
-            } catch (NoSuchMethodException e) {
-                return null;
-            }
-            value = method.invoke(value);
-            declared = method.getReturnType();
-        }
-        return value;
+        return new UrlConnector(settings.url(), logIn.properties());
     }
 
     private static boolean hasDriver(String url) {

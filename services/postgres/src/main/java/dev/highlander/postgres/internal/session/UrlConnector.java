@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.WakeableSocketFactory;
@@ -66,8 +67,8 @@ public final class UrlConnector implements Connector {
     /** Connects as {@code source} would at that moment. */
     public static UrlConnector of(DataSource source, Properties more, String node, Lease lease) {
         Supplier<ParsedUrl> present = () -> {
-            ParsedUrl url = Optional.ofNullable(DataSourceSettings.read(source))
-                    .orElseThrow(() -> DataSourceSettings.unreadable(
+            ParsedUrl url = DataSourceSettings.read(source)
+                    .orElseThrow(() -> PoolSettings.unreadable(
                             source, "it has no getJdbcUrl() or getUrl(), and wraps none that has", null));
             DriverSettings.refuseContradictions(url, more, lease);
             return url;

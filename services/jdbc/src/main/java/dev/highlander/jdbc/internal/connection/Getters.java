@@ -1,0 +1,83 @@
+package dev.highlander.jdbc.internal.connection;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the getters of pools and drivers by name, so that Highlander depends on none of them. A missing getter gives null. */
+enum Getters {
+    /** For a log-in, which must not rest on a guess: only public API counts, and a getter that fails is an error. */
+    STRICT,
+    /** For a mere look: the getters of a hidden class count too, and a getter that fails is skipped. */
+    LENIENT;
+
+    /** Returns the first value of these getters that is {@code wanted}. */
+    @Nullable
+    Object first(Object from, List<String> getters, Predicate<Object> wanted) {
+        for (String getter : getters) {
+            Object value = value(from, getter);
+            if (value != null && wanted.test(value)) {
+                return value;
+            }
+        }
+        return null;
+    }
+
+    /** Calls each getter on the value of the one before. */
+    @Nullable
+    Object value(Object from, String... getters) {
+        Object value = from;
+        for (String getter : getters) {
+            value = value == null ? null : call(value, getter);
+        }
+        return value;
+    }
+
+    /** Calls a method whose parameters are all of the type {@code Object}. */
+    @Nullable
+    Object call(Object on, String name, Object... arguments) {
+        Class<?>[] parameters = new Class<?>[arguments.length];
+        Arrays.fill(parameters, Object.class);
+        Method method = method(on.getClass(), name, parameters);
+        try {
+            return method == null ? null : method.invoke(on, arguments);
+        } catch (IllegalAccessException e) {
+            return null;
+        } catch (InvocationTargetException e) {
+            if (this == LENIENT) {
+                return null;
+            }
+            throw PoolSettings.unreadable(on, name + "() failed", e.getCause());
+        }
+    }
+
+    /** Looks in superclasses and interfaces too, because pools and their parts are often anonymous classes. */
+    private @Nullable Method method(Class<?> type, String name, Class<?>[] parameters) {
+        List<Class<?>> classes = new ArrayList<>();
+        List<Class<?>> interfaces = new ArrayList<>();
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            classes.add(each);
+            interfaces.addAll(List.of(each.getInterfaces()));
+        }
+        classes.addAll(interfaces);
+        for (Class<?> each : classes) {
+            if (this == STRICT && !Modifier.isPublic(each.getModifiers())) {
+                continue;
+            }
+            try {
+                Method method = each.getMethod(name, parameters);
+                if (this == STRICT || method.trySetAccessible()) {
+                    return method;
+                }
+            } catch (NoSuchMethodException e) {
+                // Another of these types may have it.
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,84 @@
+package dev.highlander.jdbc.internal.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.embedded.Pool;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** No test here opens a connection. */
+final class PoolSettingsTest {
+    private static final String URL = "jdbc:postgresql://localhost:1/app";
+
+    @ParameterizedTest
+    @EnumSource(names = {"HIKARI", "HIKARI_WITH_A_CLASS", "TOMCAT", "DBCP", "C3P0", "AGROAL"})
+    void the_url_is_found_behind_a_wrapper_without_getters(Pool kind) throws Exception {
+        DataSource pool = kind.open(new Pool.LogIn(URL, "app", "secret"), Map.of());
+        try {
+            assertThat(PoolSettings.urlOf(TermDataSource.of(pool)).orElseThrow())
+                    .startsWith(URL);
+        } finally {
+            if (pool instanceof AutoCloseable closeable) {
+                closeable.close();
+            }
+        }
+    }
+
+    @Test
+    void a_look_at_the_url_asks_for_no_credentials() {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(URL);
+            pool.setCredentialsProvider(() -> {
+                throw new IllegalStateException("the vault is sealed");
+            });
+
+            assertThat(PoolSettings.urlOf(pool)).contains(URL);
+            assertThatThrownBy(PoolSettings.of(pool).orElseThrow()::logIn).hasRootCauseMessage("the vault is sealed");
+        }
+    }
+
+    @Test
+    void a_getter_that_fails_refuses_a_log_in_but_not_a_look() {
+        try (HikariDataSource pool = new Routing()) {
+            assertThat(PoolSettings.urlOf(pool)).contains(URL);
+            assertThatThrownBy(() -> PoolSettings.of(pool)).hasMessageContaining("getJdbcUrl() failed");
+            assertThat(new DataSourceConnector(pool).where()).isEqualTo("Routing");
+        }
+    }
+
+    /** A hidden class with one getter that fails, and one that no public class declares. */
+    private static final class Routing extends HikariDataSource {
+        @Override
+        public String getJdbcUrl() {
+            throw new IllegalStateException("no tenant");
+        }
+
+        @SuppressWarnings({"unused", "EffectivelyPrivate"}) // called by its name
+        public String getUrl() {
+            return URL;
+        }
+    }
+
+    @Test
+    void a_blank_password_and_properties_that_are_objects_are_kept() {
+        Object callback = new Object();
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(URL);
+            pool.setPassword(" ");
+            pool.addDataSourceProperty("callback", callback);
+
+            PoolSettings.LogIn logIn = PoolSettings.of(pool).orElseThrow().logIn();
+
+            assertThat(logIn.password()).isEqualTo(" ");
+            assertThat(logIn.properties())
+                    .containsEntry("callback", callback)
+                    .isNotSameAs(pool.getDataSourceProperties());
+        }
+    }
+}
