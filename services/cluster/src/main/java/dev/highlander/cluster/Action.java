@@ -22,12 +22,12 @@ sealed interface Action {
 
     record Answered(long question, Optional<Contender> holder) implements Action {}
 
-    /** Tells those who listen a text for all nodes of a namespace. */
+    /** Passes a text to the listeners of its namespace on this node. */
     record Told(String namespace, String text) implements Action {}
 
-    /** Replaces the problem that keeps this node from being granted anything. */
+    /** Sets or clears the problem that keeps this node from getting keys. */
     record Trouble(Optional<Problem> problem) implements Action {}
 
-    /** Reports a problem to people. */
+    /** Logs a problem. */
     record Alarm(Problem problem) implements Action {}
 }

@@ -20,7 +20,9 @@ final class ChannelThreads extends DefaultThreadFactory {
     @Override
     protected Thread newThread(Runnable work, String name, String address, String cluster) {
         return new Thread(work, super.newThread(work, name, address, cluster).getName()) {
-            /** Only now, because JGroups clears the flag of some threads after it has got them from here. */
+            /**
+             * Sets the daemon flag as late as possible, because JGroups clears it on some of the threads that it gets from here.
+             */
             @Override
             public synchronized void start() {
                 setDaemon(true);

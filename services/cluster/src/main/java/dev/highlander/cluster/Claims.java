@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The claims and tenures of this node, and the changes that the coordinator does not know yet. */
 final class Claims {
     private static final class KeyClaims {
-        /** In the order in which they get the key. */
+        /** The claims, in the order in which they get the key. */
         private final LinkedHashSet<Long> claims = new LinkedHashSet<>();
 
         private @Nullable Tenure held;
@@ -95,7 +95,7 @@ final class Claims {
         of(tenure.key).held = null;
     }
 
-    /** In the order of their grants. */
+    /** Returns the tenures in the order of their grants. */
     Collection<Tenure> held() {
         return tenures.values();
     }
@@ -119,7 +119,7 @@ final class Claims {
                 .toList();
     }
 
-    /** A report includes all changes so far. */
+    /** Clears the pending changes, because a report includes them all. */
     void reported() {
         byKey.values().removeIf(KeyClaims::isOver);
         byKey.values().forEach(known -> known.queued = known.isWaiting());

@@ -25,14 +25,15 @@ record ClusterBounds(ClusterSettings settings, Timings timings) {
     }
 
     /**
-     * The port of a dead process refuses connections at once. If that goes unnoticed, the member is asked like a silent one.
+     * The port of a dead process refuses connections at once. If that check fails, JGroups verifies the member like a silent one.
      */
     private Duration crash() {
         return DeathCheck.PATIENCE.plus(verify());
     }
 
     /**
-     * A heartbeat that arrives right after a check counts until the next check. It may have waited until a view was confirmed.
+     * A heartbeat that arrives right after a check counts until the next check. The heartbeat may also have waited in a queue
+     * while a view was being confirmed.
      */
     private Duration silence() {
         return timings.silence()

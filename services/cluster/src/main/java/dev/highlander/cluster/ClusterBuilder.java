@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds {@link ClusterLocks}. Use it from one thread. */
 public final class ClusterBuilder {
-    /** Without an address to bind to, this many ports from {@link HostPort#DEFAULT_PORT} on are tried and searched. */
+    /** The number of ports, from {@link HostPort#DEFAULT_PORT} on, that a node without {@link #bind} tries and searches. */
     private static final int PORTS = 8;
 
     /** The default address of the first node of a machine. */
@@ -131,7 +131,8 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Permits an address that other machines can reach without a {@link #secret}. Anybody who reaches it can take every key.
+     * Permits an address that other machines can reach without a {@link #secret}. Anybody who reaches the address can take every
+     * key.
      */
     public ClusterBuilder insecure() {
         insecure = true;
@@ -153,7 +154,9 @@ public final class ClusterBuilder {
         return this;
     }
 
-    /** Sets who chooses the term that continues after a split. The default is {@link ConflictResolver#oldestTerm}. */
+    /**
+     * Sets the resolver that chooses the term that continues after a split. The default is {@link ConflictResolver#oldestTerm}.
+     */
     public ClusterBuilder resolver(ConflictResolver which) {
         resolver = Objects.requireNonNull(which, "resolver");
         return this;

@@ -15,13 +15,13 @@ sealed interface ClusterMessage {
     // To the coordinator.
 
     /**
-     * Everything that a member holds and wants. A member sends it when it has installed a view, and repeats it from time to
-     * time in case a message got lost.
+     * Everything that a member holds and wants. A member sends it when it has installed a view, and repeats it from time to time
+     * in case a message got lost.
      *
      * @param number rises with each report in this view
      * @param receivedGrants the number of the last {@link Grants} that the member received
      * @param highest the highest token that the sender knows of, as in all messages
-     * @param possibleHolders of the views before this one
+     * @param possibleHolders the members that may hold a key from an earlier view
      */
     record Report(
             ViewId view,
@@ -76,10 +76,12 @@ sealed interface ClusterMessage {
     /** Tells the winner of a conflict that the loser's child has stopped. */
     record Overlapped(ViewId view, Overlap overlap) implements ClusterMessage {}
 
-    /** The last message of a member. It runs nothing any more. */
+    /** The last message of a member. The member runs nothing any more. */
     record Goodbye(ViewId view, PossibleHolders possibleHolders) implements ClusterMessage {}
 
-    /** A text of {@link dev.highlander.lock.Messages}. Send it only by {@link Mailbox}: earlier members can't read it. */
+    /**
+     * A text of {@link dev.highlander.lock.Messages}. Send it only by {@link Mailbox}: members of earlier versions can't read it.
+     */
     record Said(ViewId view, String namespace, String text) implements ClusterMessage {}
 
     // Parts of messages.
@@ -106,7 +108,7 @@ sealed interface ClusterMessage {
     /** A term as its member reports it. {@code sinceMicros} is the time of the grant, in microseconds since 1970. */
     record ReportedTerm(ClusterKey key, long token, long sinceMicros, Stage stage) {}
 
-    /** How far a term is. */
+    /** The progress of a term. */
     enum Stage {
         /** The key is granted, and no child runs yet. */
         STARTING,

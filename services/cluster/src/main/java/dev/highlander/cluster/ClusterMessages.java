@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * {@link ClusterBuilder#visit} opens such an exchange.
  */
 public final class ClusterMessages {
-    /** How long to wait for a text to send. After that, the member is asked for new texts anyway. */
+    /** How long to wait for a text to send. The member is asked for new texts after this time, even if there is none to send. */
     private static final int LOOK_MILLIS = 50;
     /** The most texts to send with one question. */
     private static final int MOST_TEXTS = 10;
@@ -73,7 +73,7 @@ public final class ClusterMessages {
         }
     }
 
-    /** Sends texts, and returns those that a member has kept. Asks the next member if one does not answer. */
+    /** Sends texts, and returns the texts that a member has kept. Asks the next member if one does not answer. */
     private Optional<List<String>> ask(List<String> texts) {
         StatusFormat.Visit visit = new StatusFormat.Visit(visitor, namespace, texts);
         for (int attempts = 0; attempts < members.size(); attempts++) {
@@ -97,7 +97,7 @@ public final class ClusterMessages {
                 String first = waiting.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 if (first != null) {
                     texts.add(first);
-                    int unused = waiting.drainTo(texts, MOST_TEXTS - 1);
+                    waiting.drainTo(texts, MOST_TEXTS - 1);
                 }
                 ask(texts).ifPresent(heard -> heard.forEach(board::arrived));
             }

@@ -45,10 +45,10 @@ final class ClusterProtocol {
     private @Nullable Registry registry;
     /** After its goodbye, this node neither hears nor says anything. Otherwise the goodbye would not stay true. */
     private boolean finished;
-    /** The time of the last events. It is not needed with a quorum. */
+    /** The time of the last events. Only a node without a quorum uses it, to notice a freeze. */
     private @Nullable Moment lastAwake;
 
-    /** {@code usesNames} if nodes find each other by names that list all of them. */
+    /** {@code usesNames} tells whether nodes find each other by DNS names that list all of them. */
     ClusterProtocol(ClusterSettings settings, Who who, ConflictResolver resolver, long startedAt, boolean usesNames) {
         this(settings, who, resolver, startedAt, usesNames, new MemberRules(), new RegistryRules());
     }
@@ -70,7 +70,7 @@ final class ClusterProtocol {
         this.member = new Member(settings, rules, who, highest);
     }
 
-    /** Takes events that came together. {@code now} has to be read before any of the actions is carried out. */
+    /** Handles a batch of events. {@code now} has to be read before any of the actions is carried out. */
     List<Action> on(List<Event> events, Moment now) {
         if (finished) {
             return List.of();
@@ -97,7 +97,7 @@ final class ClusterProtocol {
         return actions;
     }
 
-    /** A member has something to do at least once a lease. After two leases without that, it was frozen. */
+    /** A member gets an event at least once a lease. So two leases without an event mean that it was frozen. */
     private void noticeFreeze(Moment now) {
         Moment last = lastAwake;
         lastAwake = now;
@@ -223,7 +223,7 @@ final class ClusterProtocol {
         return message instanceof ClusterMessage.Beat || message instanceof ClusterMessage.Ack;
     }
 
-    /** When {@link Event.Tick} is due. */
+    /** Returns the time at which {@link Event.Tick} is due. */
     long wakeAt() {
         if (finished) {
             return Long.MAX_VALUE;
@@ -231,7 +231,7 @@ final class ClusterProtocol {
         return Math.min(member.wakeAt(), registry == null ? Long.MAX_VALUE : registry.wakeAt());
     }
 
-    // For the runner.
+    // Read by the runner.
 
     /** Whether this node has met no other and grants itself nothing yet. */
     boolean awaitsOthers() {
@@ -243,7 +243,7 @@ final class ClusterProtocol {
         return loneStart.isUnlisted();
     }
 
-    /** What this node knows about keys; empty while it is in no view. */
+    /** Returns this node's knowledge of keys, or nothing while it is in no view. */
     Optional<MemberStatus> status() {
         return view == null || finished
                 ? Optional.empty()

@@ -30,19 +30,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link ClusterProtocol}. One thread brings it events and carries out its actions. Another one tells claimants.
- * Neither of them ever blocks. Joining and leaving take a while, so they have threads of their own.
+ * Runs a {@link ClusterProtocol}. The work thread brings it events and carries out its actions. A second thread calls claimants
+ * and listeners. Neither thread ever blocks. Joining and leaving take a while, so they have threads of their own.
  */
 final class ClusterSession {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cluster");
     private static final long REJOIN_NANOS = 1_000_000_000L;
     private static final int MOST_QUESTIONS = 1000;
 
-    // For those who use the locks.
+    // Used by ClusterLocks.
     final Conditions conditions = new Conditions(Condition.connecting());
     final Listeners<Overlap> overlaps = new Listeners<>();
     final Listeners<Check> checks = new Listeners<>();
-    /** Hear the number of members of each new view. */
+    /** These listeners get the number of members of each new view. */
     final Listeners<Integer> memberships = new Listeners<>();
 
     final MessageBoard messages = new MessageBoard(this::say);
@@ -60,7 +60,7 @@ final class ClusterSession {
     private volatile @Nullable ClusterView view;
     private volatile boolean ending;
 
-    // Used by the thread that works.
+    // Used only on the work thread.
     private final Claimants claimants;
     private final ConditionTracker problems = new ConditionTracker();
     private final Map<Long, CompletableFuture<Optional<Holder>>> questions = new HashMap<>();
@@ -68,7 +68,7 @@ final class ClusterSession {
     private final Visitors visitors = new Visitors();
     private @Nullable Link link;
     private Agenda.@Nullable Timer timer;
-    /** This node has left or could not join. It is false while the node still joins. */
+    /** Whether this node has left or failed to join. It is false during the first attempt to join. */
     private boolean outside;
 
     private long lastQuestion;
@@ -78,7 +78,10 @@ final class ClusterSession {
         Link make(ClusterSession session) throws Exception;
     }
 
-    /** {@code where} and {@code peers} are for people: this node's place, and the others if some should be there. */
+    /**
+     * {@code where} describes this node in messages. {@code peers} describes the expected other nodes, and is null if there are
+     * none.
+     */
     ClusterSession(
             ClusterSettings settings,
             Namespace namespace,
@@ -140,7 +143,8 @@ final class ClusterSession {
     }
 
     /**
-     * Withdraws every claim, and leaves the cluster when the last hold is released. Waits for that, unless a claimant calls this.
+     * Withdraws every claim, and leaves the cluster when the last hold is released. This method waits until then, unless a
+     * claimant calls it.
      */
     void close() {
         CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
@@ -164,7 +168,7 @@ final class ClusterSession {
             outside = false;
             problems.joined();
             add(new Event.Installed(self, next));
-            // Comes after the messages, since others may wait for those.
+            // Logging comes after the messages are sent, because other nodes may wait for them.
             work.execute(() -> {
                 if (next.size() == 1 && peers != null) {
                     work.at(time.nanos() + settings.discoveryNanos(), () -> reportSolitude(next, peers));
@@ -179,7 +183,7 @@ final class ClusterSession {
         });
     }
 
-    /** Nobody joined this node while it was alone in {@code lonely}. */
+    /** Reports that this node is alone, if its view is still {@code lonely}. */
     private void reportSolitude(ClusterView lonely, String expected) {
         if (view == null || !lonely.id().equals(view.id()) || ending) {
             return;
@@ -202,7 +206,7 @@ final class ClusterSession {
         work.execute(() -> protocol.status().ifPresent(answer));
     }
 
-    /** The same for a program that exchanges texts with the members. */
+    /** Answers a program that exchanges texts with the members, unless this node is in no view. */
     void visited(StatusFormat.Visit visit, Consumer<List<String>> answer) {
         work.execute(() -> {
             if (view != null) {
@@ -212,12 +216,12 @@ final class ClusterSession {
         });
     }
 
-    /** The names by which nodes find each other have addresses, this node's among them if {@code own}. */
+    /** Reports that the DNS names of the cluster have addresses. {@code own} tells whether this node's address is among them. */
     void listed(boolean own) {
         work.execute(() -> add(new Event.Listed(own)));
     }
 
-    /** The channel is closed. */
+    /** Reports that the channel is closed. */
     void closed() {
         work.execute(() -> {
             if (view != null) {
@@ -247,7 +251,7 @@ final class ClusterSession {
         });
     }
 
-    // On the thread that works.
+    // Called on the work thread.
 
     /** Events that come together are decided together, so that a thousand claims take one message. */
     private void add(Event event) {
@@ -315,7 +319,7 @@ final class ClusterSession {
         }
     }
 
-    /** Returns how much was left of the lease that ended first. */
+    /** Extends the holds. The returned check tells how much was left of the lease that was closest to its end. */
     private Check extend(Action.Trusted trusted) {
         long now = time.nanos();
         OptionalLong left = OptionalLong.empty();

@@ -13,7 +13,7 @@ record ClusterSettings(Lease lease, int quorum, long discoveryNanos) {
         return quorum > 0;
     }
 
-    /** The most members of which any two quorums share one. */
+    /** The largest number of members among which any two quorums overlap. */
     int mostMembers() {
         return hasQuorum() ? 2 * quorum - 1 : Integer.MAX_VALUE;
     }

@@ -2,7 +2,7 @@ package dev.highlander.cluster;
 
 import java.util.List;
 
-/** The members that one member currently sees. All of them have the same order. The first one is the coordinator. */
+/** The members that one member currently sees. All members see the same order, and the first member is the coordinator. */
 record ClusterView(ViewId id, List<Peer> members) {
     ClusterView {
         members = List.copyOf(members);

@@ -12,7 +12,7 @@ import java.util.Set;
 final class ConditionTracker {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cluster");
     private static final int MOST_OF_A_KIND = 100;
-    /** An alarm returns if it was not raised for so long. */
+    /** An alarm is logged again if it was not raised for this long. */
     private static final long QUIET_NANOS = 60_000_000_000L;
 
     /** Problems that may end without a change of settings. */
@@ -26,14 +26,14 @@ final class ConditionTracker {
     private Optional<Problem> present = Optional.empty();
     private Optional<Problem> solitude = Optional.empty();
 
-    /** Logs a problem that may be raised again and again. One that goes on is logged once. */
+    /** Logs a problem that may be raised repeatedly. A continuing problem is logged only once. */
     void alarm(Level level, Problem problem, long now) {
         Map<String, Long> sameCode = alarms.computeIfAbsent(problem.code(), code -> new HashMap<>());
         sameCode.values().removeIf(last -> now - last > QUIET_NANOS);
         boolean goesOn = sameCode.containsKey(problem.what());
         if (goesOn || sameCode.size() < MOST_OF_A_KIND) {
             sameCode.put(problem.what(), now);
-            // Each pair of holders breaks the guarantee anew, whoever they are.
+            // Two holders are always logged: each time breaks the guarantee anew.
             if (!goesOn || problem.code().equals(Problems.TWO_HOLDERS)) {
                 LOG.log(level, "{0}", problem);
             }
@@ -50,13 +50,13 @@ final class ConditionTracker {
         present.ifPresent(one -> LOG.log(Level.WARNING, "{0}", one));
     }
 
-    /** Other nodes are there, but have another secret. Without another such message, this counts until {@code until}. */
+    /** Records that other nodes have another secret. The problem ends at {@code until}, unless another such message arrives. */
     void wrongSecretHeard(Problem problem, long until) {
         wrongSecret = Optional.of(problem);
         wrongSecretUntil = until;
     }
 
-    /** This node sees no other. That counts until it is in a view with others. */
+    /** Records that this node sees no other. The problem ends with a view that has other members. */
     void alone(Level level, Problem problem) {
         if (!solitude.equals(Optional.of(problem))) {
             solitude = Optional.of(problem);

@@ -45,7 +45,7 @@ final class Connections extends TCP {
     /** How long the last messages to or from a member that leaves may take. */
     private static final long LAST_MESSAGES_MILLIS = 500;
 
-    /** Frames up to this size are not counted, because the buffers of their connection are larger. */
+    /** {@link Guests} does not count frames up to this size, because the buffers of their connection are larger. */
     private static final int SMALL_FRAME_BYTES = 8192;
 
     static {
@@ -76,7 +76,7 @@ final class Connections extends TCP {
         });
     }
 
-    /** Sets who answers questions and is told of strangers. Call it before the transport starts. */
+    /** Sets the session that answers questions and is told of strangers. Call this before the transport starts. */
     void answering(StatusFormat form, ClusterSession by) {
         statusFormat = form;
         session = by;
@@ -185,7 +185,7 @@ final class Connections extends TCP {
     /**
      * Reports a member whose connection broke. The connection's own thread calls this as it ends, so it may block.
      *
-     * <p>JGroups would link three lambdas and wake another thread first. After a crash, nobody runs the child meanwhile.
+     * <p>JGroups would link three lambdas and wake another thread first. That would delay the takeover after a crash.
      */
     @Override
     public void connectionClosed(Connection connection) {
@@ -268,15 +268,15 @@ final class Connections extends TCP {
         try {
             connection.close(false);
         } catch (IOException e) {
-            // It is closed already.
+            // The connection is closed already.
         }
     }
 
     /**
-     * Sends what is waiting, closes the port, and then breaks all connections.
+     * Sends the queued messages, closes the port, and then breaks all connections.
      *
-     * <p>During a merge, JGroups forgets that a member wants to leave. The others then notice the broken connection, find
-     * the port closed, and exclude this node.
+     * <p>During a merge, JGroups forgets that a member wants to leave. The others then notice the broken connection, find the
+     * port closed, and exclude this node.
      */
     @Override
     protected void handleDisconnect() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeathCheck extends Protocol {
     private static final int ATTEMPTS = 3;
-    /** Shorter than the other side reads, since it accepts no other connection meanwhile. */
+    /** Shorter than the other side's read timeout, because the other side accepts no connection while it reads. */
     private static final int SILENCE_MILLIS = 100;
 
     static final Duration PATIENCE = Duration.ofMillis(500);
@@ -64,7 +64,7 @@ final class DeathCheck extends Protocol {
             return up_prot.up(event);
         }
         Collection<Address> suspects = event.getArg();
-        for (Address suspect : suspects) { // Without a lambda, which would be linked while others wait.
+        for (Address suspect : suspects) { // No lambda: linking one would delay the takeover.
             check(suspect);
         }
         return null;
@@ -123,7 +123,7 @@ final class DeathCheck extends Protocol {
         }
     }
 
-    /** The other side sends nothing first, so a result of reading means that it hung up. */
+    /** A living member never sends first, so the end of the stream or an error means that it hung up. */
     private static boolean isHungUp(Socket socket) {
         try {
             socket.setSoTimeout(SILENCE_MILLIS);

@@ -3,16 +3,16 @@ package dev.highlander.cluster;
 import java.time.Duration;
 
 /**
- * How soon a frozen or unreachable node counts as failed. A killed process is noticed at once with each of them.
+ * How soon a frozen or unreachable node counts as failed. A killed process is noticed at once with any setting.
  *
  * <p>With a short time, other nodes take over sooner, but a busy machine is more often mistaken for a dead one.
  */
 public enum Detection {
-    /** After two seconds. For machines in one rack that are not overloaded. */
+    /** Suspects a node after two seconds. Use it for machines in one rack that are not overloaded. */
     QUICK,
-    /** After five seconds. */
+    /** Suspects a node after five seconds. */
     NORMAL,
-    /** After twenty seconds. For networks and machines that pause. */
+    /** Suspects a node after twenty seconds. Use it for networks and machines that pause. */
     PATIENT;
 
     /** How long a node may be silent before it is suspected. This is also the default lease. */

@@ -14,10 +14,10 @@ import org.jgroups.util.StackType;
 import org.jgroups.util.Util;
 
 /**
- * Sets the properties that a discovery protocol takes from system properties and the environment. An example is the address
- * of the API server for {@code KUBE_PING}.
+ * Sets the properties that a discovery protocol takes from system properties and the environment. An example is the address of
+ * the API server for {@code KUBE_PING}.
  *
- * <p>A protocol needs them in {@code init()}. JGroups sets them before that if the stack comes from a file, but only
+ * <p>A protocol needs them in {@code init()}. JGroups sets them before {@code init()} if the stack comes from a file, but only
  * afterwards if a program makes the stack.
  */
 final class DiscoveryProperties {
@@ -38,7 +38,7 @@ final class DiscoveryProperties {
         return discovery;
     }
 
-    /** The properties that differ from those of a new protocol. */
+    /** Returns the properties that differ from their defaults. */
     private static Map<Field, Object> setByProgram(Discovery discovery) {
         Map<Field, Object> set = new HashMap<>();
         Object untouched;

@@ -19,7 +19,7 @@ import org.jgroups.stack.IpAddress;
 /**
  * Finds members by names, which it looks up each time. A name without an address has no members yet.
  *
- * <p>A look-up takes long if the name server does not answer. Meanwhile, the addresses of the last one are used.
+ * <p>A look-up takes long if the name server does not answer. Meanwhile, the addresses of the last look-up are used.
  */
 final class DnsDiscovery implements DNSResolver {
     /** Each address that does not answer occupies a thread, of which JGroups has 200. */
@@ -72,7 +72,7 @@ final class DnsDiscovery implements DNSResolver {
                 .toList();
     }
 
-    /** Chooses others each time, since all of the first ones may be switched off. */
+    /** Limits the number of addresses. The choice is random each time, because the first addresses may all be down. */
     static <T> List<T> some(List<? extends T> all) {
         List<T> some = new ArrayList<>(all);
         if (some.size() > MOST_ADDRESSES) {
@@ -117,7 +117,10 @@ final class DnsDiscovery implements DNSResolver {
      * <p>The cache distinguishes upper and lower case, and name servers do not. So each look-up uses another spelling.
      */
     static final class FreshLookup implements Lookup {
-        /** Enough that an entry has expired before its spelling is used again, and few if entries never expire. */
+        /**
+         * This many spellings let a cache entry expire before its spelling returns, and keep the cache small if entries never
+         * expire.
+         */
         private static final int SPELLINGS = 1 << 8;
 
         private static final AtomicInteger ASKED = new AtomicInteger();

@@ -12,7 +12,7 @@ sealed interface Event {
     /** A claimant releases a hold: no child runs under it any more. */
     record Released(long hold) implements Event {}
 
-    /** Somebody on this node wants to know the holder of a key. */
+    /** A caller on this node wants to know the holder of a key. */
     record Asked(long question, ClusterKey key) implements Event {}
 
     /** This node has a text for all nodes of a namespace. */
@@ -29,7 +29,7 @@ sealed interface Event {
 
     record Heard(Peer from, ClusterMessage message) implements Event {}
 
-    /** The names by which nodes find each other have addresses, this node's among them if {@code own}. */
+    /** The DNS names of the cluster have addresses. {@code own} tells whether this node's address is among them. */
     record Listed(boolean own) implements Event {}
 
     /** Other nodes are there, but have another secret, so this one can't read their messages. */

@@ -40,12 +40,13 @@ final class Forks {
         ProtocolStack stack = below.getProtocolStack();
         synchronized (below) { // JGroups uses the same lock.
             if (stack.findProtocol(FORK.class) == null) {
-                // Otherwise FORK changes the format of the user's state transfer, and other members can't read it.
+                // With state events, FORK changes the format of the user's state transfer, and other members can't read
+                // it.
                 FORK fork = new FORK().processStateEvents(false);
                 fork.setUnknownForkHandler(new Quiet(fork.getUnknownForkHandler()));
                 Protocol top = stack.getTopProtocol();
                 fork.setProtocolStack(stack);
-                fork.setDownProtocol(top); // Has to be set before a message passes through it.
+                fork.setDownProtocol(top); // Must be set before a message passes through the fork.
                 stack.insertProtocol(fork, ProtocolStack.Position.ABOVE, top.getClass());
             }
         }

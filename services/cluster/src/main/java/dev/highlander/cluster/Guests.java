@@ -10,8 +10,8 @@ import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
 
 /**
- * Limits the memory that the connections of non-members take together. Anybody can open one, and begin a frame that never ends.
- * The oldest ones make room, so that a node that joins always gets in.
+ * Limits the memory that the connections of non-members take together. Anybody can open a connection, and begin a frame that
+ * never ends. The oldest connections are closed first, so that a node that joins always gets in.
  */
 final class Guests {
     /** Enough for the connections of 100 nodes that join at once. */

@@ -9,8 +9,8 @@ import java.util.Set;
 /**
  * Tracks the members that may hold a key because this node acknowledged their beats.
  *
- * <p>These are all members that this node was with since the last open view. When a view opens, its registry knows every
- * holder, so earlier members no longer count. A member that said goodbye does not count either.
+ * <p>These are all members that have shared a view with this node since the last open view. When a view opens, its registry knows
+ * every holder, so earlier members no longer count. A member that said goodbye does not count either.
  */
 final class HolderTracker {
     /** Beyond this number, {@link #NOBODY} stands for all further members. It never reports, so the registry settles. */
@@ -34,12 +34,12 @@ final class HolderTracker {
         this.rules = rules;
     }
 
-    /** For reports in the present view: the possible holders when it was installed. */
+    /** Returns the possible holders at the time when the present view was installed. Reports name these. */
     PossibleHolders beforeThisView() {
         return before;
     }
 
-    /** For a goodbye: the possible holders now. */
+    /** Returns the present possible holders. A goodbye names these. */
     PossibleHolders untilNow() {
         return possibleHolders(sinceOpenView, met);
     }
@@ -67,7 +67,7 @@ final class HolderTracker {
         met.removeAll(departed);
     }
 
-    /** The leaver runs nothing any more. The members that it acknowledged may still run. */
+    /** Stops counting a member that has left. Members whose beats it acknowledged may still run, so they keep counting. */
     void goodbye(Peer from, PossibleHolders ofLeaver) {
         departed.add(from);
         inherited.addAll(rules.keptAfterGoodbye(ofLeaver));

@@ -46,7 +46,7 @@ record HostPort(String host, int port) {
         return new HostPort(resolve("peer").getAddress().getHostAddress(), port);
     }
 
-    /** This port and those after it, {@code count} in all. */
+    /** Returns {@code count} consecutive ports, beginning with this one. */
     List<HostPort> andNext(int count) {
         return IntStream.range(port, Math.min(port + count, 65_536))
                 .mapToObj(next -> new HostPort(host, next))
@@ -81,7 +81,7 @@ record HostPort(String host, int port) {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }
 
-    /** Written out, as in {@link Peer}. */
+    /** Not generated, for the same reason as in {@link Peer}. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof HostPort that && that.host.equals(host) && that.port == port;

@@ -22,8 +22,8 @@ final class Link implements Receiver, ChannelListener {
     private volatile boolean opened;
 
     /**
-     * For a channel on top of {@code below}, or {@code below} itself. JGroups does not tell the upper one when the one below is
-     * closed.
+     * {@code channel} is either {@code below} or a channel on top of it. The link watches {@code below}, because JGroups does not
+     * tell the upper channel when the lower one is closed.
      */
     Link(JChannel channel, JChannel below, String cluster, ClusterSession session) {
         this.channel = channel;
@@ -48,10 +48,10 @@ final class Link implements Receiver, ChannelListener {
     void close() {
         below.removeChannelListener(this);
         if (channel == below || opened) {
-            channel.close(); // If two have the same name, JGroups closes the connected one.
+            channel.close(); // Closing a channel that never opened would close its connected namesake.
         }
         if (channel instanceof ChannelListener listener) {
-            below.removeChannelListener(listener); // JGroups does not do that.
+            below.removeChannelListener(listener); // JGroups forgets to remove this listener.
         }
     }
 
@@ -94,7 +94,7 @@ final class Link implements Receiver, ChannelListener {
         session.closed();
     }
 
-    /** Never blocks. A message that can't be sent is lost. Members repeat what matters. */
+    /** Sends without blocking. A message that can't be sent is lost, and members repeat all important messages. */
     void send(Peer to, ClusterMessage message) {
         try {
             channel.send(new BytesMessage(new UUID(to.high(), to.low()), WireFormat.write(message))

@@ -7,20 +7,20 @@ import static dev.highlander.cluster.RegistryRules.NEVER;
  * of them does.
  */
 final class LoneStart {
-    /** Longer than name servers usually cache an answer. */
+    /** How long a node waits to be listed. This is longer than name servers usually cache an answer. */
     static final long UNLISTED_NANOS = 60_000_000_000L;
 
     private final long discoveryNanos;
     private final boolean usesNames;
     private long startedAt;
     private boolean metOthers;
-    /** When the names first had this node's address. */
+    /** The time at which the DNS names first had this node's address. */
     private long listedAt;
 
-    /** Until then, others are probably there, although this node has not met them. */
+    /** Other nodes are probably there until this time, although this node has not met them. */
     private long searchesUntil = Long.MIN_VALUE;
 
-    /** {@code usesNames} if nodes find each other by names that list all of them. */
+    /** {@code usesNames} tells whether nodes find each other by DNS names that list all of them. */
     LoneStart(long discoveryNanos, boolean usesNames, long startedAt) {
         this.discoveryNanos = discoveryNanos;
         this.usesNames = usesNames;
@@ -29,7 +29,7 @@ final class LoneStart {
     }
 
     void joined(long now) {
-        startedAt = Math.max(startedAt, now); // Before that, nobody could answer.
+        startedAt = Math.max(startedAt, now); // Nobody could answer before the join.
     }
 
     void installed(ClusterView view) {
@@ -44,21 +44,21 @@ final class LoneStart {
         listedAt = usesNames ? NEVER : startedAt;
     }
 
-    /** Other nodes are there, but have another secret. People get time to correct that. */
+    /** Other nodes are there, but have another secret. The delay gives an operator time to correct the secret. */
     void wrongSecretHeard(long now) {
         searchesUntil = Math.max(searchesUntil, now + discoveryNanos);
     }
 
-    /** This node was frozen. Others may run its keys, in a cluster with which it has to merge. */
+    /** This node was frozen. Other nodes may run its keys in a cluster of their own, so it waits for a merge. */
     void thawed(long now) {
         searchesUntil = now + 2 * discoveryNanos;
     }
 
     /**
-     * The names have addresses, this node's among them if {@code own}.
+     * Records that the DNS names have addresses. {@code own} tells whether this node's address is among them.
      *
-     * <p>Of two nodes that start together, the one that is listed later finds the other. So a node that is not listed can't
-     * know that it is alone. After {@link #UNLISTED_NANOS}, it assumes that the names never list it, as those of a gateway.
+     * <p>If two nodes start together, the one that is listed later finds the other. So a node that is not listed can't know that
+     * it is alone. After {@link #UNLISTED_NANOS}, it assumes that the names will never list it, as when they lead to a gateway.
      */
     void listed(boolean own, long now) {
         if (isUnlisted() && (own || now - startedAt >= UNLISTED_NANOS)) {
@@ -74,7 +74,10 @@ final class LoneStart {
         return metOthers;
     }
 
-    /** When this node may grant itself keys; the past if it has met others and was not frozen since. */
+    /**
+     * Returns the time from which this node may grant itself keys. That time is past if it has met others and was not frozen
+     * since.
+     */
     long endsAt() {
         if (metOthers) {
             return searchesUntil;

@@ -22,9 +22,9 @@ final class Mailbox {
     static final long ANNOUNCEMENT = -1;
 
     private static final ClusterKey ANNOUNCED = new ClusterKey("highlander", Key.of("texts"));
-    /** A member that does not answer gets the next announcement after so long. */
+    /** The time after which a member that does not answer gets another announcement. */
     private static final long AGAIN_NANOS = 5_000_000_000L;
-    /** An answer to an announcement can be on its way for so long. */
+    /** An announcement within this time after our own counts as its answer, and is not answered. */
     private static final long CROSSING_NANOS = 1_000_000_000L;
 
     private static final int MOST_WAITING = 100;
@@ -50,7 +50,7 @@ final class Mailbox {
                 continue;
             }
             if (!other.isGreeted || now - other.greetedAt >= AGAIN_NANOS) {
-                other.waiting.clear(); // they are too old by now
+                other.waiting.clear(); // the waiting texts are too old by now
                 greet(each, other, view, now);
             }
             if (other.waiting.size() < MOST_WAITING) {
@@ -65,7 +65,7 @@ final class Mailbox {
         actions.add(new Action.Send(peer, new Ask(view.id(), ANNOUNCEMENT, ANNOUNCED)));
     }
 
-    /** Takes what is for this class. Returns whether it was. */
+    /** Handles texts and announcements. Returns false for any other message. */
     boolean hear(Peer from, ClusterMessage message, @Nullable ClusterView view, long now) {
         boolean isMember = view != null && view.members().contains(from);
         if (message instanceof Said said) {
@@ -89,7 +89,7 @@ final class Mailbox {
         return true;
     }
 
-    /** Forgets those who are gone. */
+    /** Forgets the members that have left. */
     void install(ClusterView view) {
         others.keySet().retainAll(view.members());
     }

@@ -69,9 +69,9 @@ final class Member {
     private long answeredReport;
     private long reportAt = NEVER;
     private long receivedGrants;
-    /** When people have to hear that the coordinator does not answer. */
+    /** The time at which a coordinator that has not answered becomes a problem. */
     private long answerBy;
-    /** When people have to hear that the registry of this view has not opened. */
+    /** The time at which a registry that has not opened in this view becomes a problem. */
     private long openBy = NEVER;
 
     private long lastLeap;
@@ -84,7 +84,7 @@ final class Member {
         this.holders = new HolderTracker(settings, rules);
     }
 
-    /** Takes events that came together. {@code now} has to be read before any of the actions is carried out. */
+    /** Handles a batch of events. {@code now} has to be read before any of the actions is carried out. */
     List<Action> on(List<Event> events, Moment now) {
         events.forEach(event -> on(event, now));
         endExpired(now);
@@ -154,7 +154,7 @@ final class Member {
         }
     }
 
-    /** When {@link Event.Tick} is due. */
+    /** Returns the time at which {@link Event.Tick} is due. */
     long wakeAt() {
         long wake = Math.min(reportAt, beatAt);
         for (Tenure tenure : claims.held()) {
@@ -184,7 +184,7 @@ final class Member {
         }
     }
 
-    /** Whether a view that is large enough has no quorum of reports, or the beats of a whole lease had none of acknowledgements. */
+    /** Whether too few members answer: the registry has not opened in time, or no round was complete for a whole lease. */
     private boolean tooFewAnswer(Moment now) {
         return now.at() >= openBy
                 || (beatAt != NEVER
@@ -303,8 +303,8 @@ final class Member {
     }
 
     /**
-     * The last messages of this node. With a quorum, all members need its goodbye. Without one, the coordinator does. A
-     * coordinator tells all members, since its channel may stay in the cluster and get new locks later.
+     * The last messages of this node. With a quorum, all members need its goodbye. Without a quorum, only the coordinator needs
+     * it. A coordinator tells all members, since its channel may stay in the cluster and get new locks later.
      */
     List<Action> farewell() {
         if (view == null) {
@@ -320,7 +320,7 @@ final class Member {
                         .toList();
     }
 
-    // What the coordinator says.
+    // Messages from the coordinator.
 
     private void granted(Grants grants, Moment now) {
         endExpired(now);
@@ -465,7 +465,10 @@ final class Member {
         actions.add(new Action.Granted(tenure.claim, tenure.id, tenure.key, tenure.token, trust));
     }
 
-    /** Comes before everything else: a node that was frozen must not extend a hold that has expired meanwhile. */
+    /**
+     * Ends expired holds. This comes before every other step: a node that was frozen must not extend a hold that has expired
+     * meanwhile.
+     */
     private void endExpired(Moment now) {
         lastLeap = now.leap();
         for (Tenure tenure : claims.held()) {
@@ -498,7 +501,7 @@ final class Member {
         return view == null ? null : view.id();
     }
 
-    // For the runner.
+    // Read by the runner.
 
     boolean isFinished() {
         return closing && claims.held().isEmpty();

@@ -48,12 +48,14 @@ class MemberRules {
         return stage != Stage.STARTING;
     }
 
-    /** Rule 5: a member reports a grant under which no child runs as what it is. It is not confirmed. */
+    /**
+     * Rule 5: a member reports the true stage of a grant under which no child runs, so the registry does not confirm that grant.
+     */
     Stage reported(Stage stage) {
         return stage;
     }
 
-    /** Rule 6: a member reports everybody it was with since the last open view, not only in the view before this one. */
+    /** Rule 6: a member reports the members of all its views since the last open one, not only those of the previous view. */
     PossibleHolders possibleHolders(boolean sinceOpenView, List<Peer> members, List<Peer> lastView) {
         return new PossibleHolders(sinceOpenView, members);
     }

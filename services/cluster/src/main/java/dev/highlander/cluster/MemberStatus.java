@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A member's answer to a status question: its own terms, and the keys for which it waits.
  *
- * @param known all holders, if this member keeps the registry. It speaks for members that do not answer.
+ * @param known all holders, if this member keeps the registry. The list stands in for members that do not answer.
  */
 record MemberStatus(Who who, List<ReportedTerm> terms, List<ClusterKey> wants, Optional<List<Known>> known) {
     record Known(ClusterKey key, Contender holder) {}

@@ -9,7 +9,7 @@ import java.time.Instant;
  *
  * <p>The times come from the wall clocks of two nodes, so their difference adds to the result.
  *
- * @param key the key of both
+ * @param key the key of both terms
  * @param winner the term that continued
  * @param loser the term that was stopped
  * @param from the time at which the later of the two was granted

@@ -9,7 +9,7 @@ record Peer(long high, long low) {
         return Long.toHexString(high) + Long.toHexString(low);
     }
 
-    /** Written out, because the generated method takes long to link and is slow until it is compiled. */
+    /** Not generated, because the generated method takes long to link and is slow until it is compiled. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Peer that && that.high == high && that.low == low;

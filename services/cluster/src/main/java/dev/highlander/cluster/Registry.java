@@ -88,7 +88,7 @@ final class Registry {
     private final Settle settle;
     private boolean open;
 
-    /** {@code mayGrantAloneFrom} is when a node that has met no other may grant itself keys. */
+    /** {@code mayGrantAloneFrom} is the time from which a node that has met no other may grant itself keys. */
     Registry(
             ClusterSettings settings,
             RegistryRules rules,
@@ -124,7 +124,7 @@ final class Registry {
         mayGrantAloneFrom = later;
     }
 
-    /** Grants nothing more until {@code later}. Holds are not affected. This is for nodes without a quorum. */
+    /** Grants nothing more until {@code later}. Holds are not affected. Only nodes without a quorum use this. */
     void closeUntil(long later) {
         open = false;
         mayGrantAloneFrom = later;
@@ -163,7 +163,7 @@ final class Registry {
         }
     }
 
-    /** When {@link Event.Tick} is due. */
+    /** Returns the time at which {@link Event.Tick} is due. */
     long wakeAt() {
         long wake = open ? NEVER : opensAt();
         if (!isComplete() && !(contested.isEmpty() && questions.isEmpty())) {
@@ -172,7 +172,7 @@ final class Registry {
         return wake;
     }
 
-    // What members say.
+    // Messages from members.
 
     private void report(Peer from, Report report, Moment now) {
         highest.heard(report.highest());
@@ -404,7 +404,7 @@ final class Registry {
 
     // Bookkeeping.
 
-    /** Removes what the member no longer reports, unless a grant is still under way to it. */
+    /** Removes the terms and claims that the member no longer reports. A grant that is still under way stays. */
     private void dropUnreported(Peer from, Reporter reporter, Report report) {
         Set<ClusterKey> wanted = Set.copyOf(report.wants());
         Map<ClusterKey, Long> held = new HashMap<>();
@@ -442,7 +442,8 @@ final class Registry {
             } else if (term.stage() == Stage.RUNNING && known.standing == Standing.GRANTED) {
                 known.standing = Standing.CONFIRMED;
             } else if (term.stage() == Stage.RUNNING && known.revoked != null) {
-                actions.add(new Send(from, new Revokes(view.id(), List.of(known.revoked)))); // The first one was lost.
+                actions.add(new Send(
+                        from, new Revokes(view.id(), List.of(known.revoked)))); // The first revocation was lost.
             }
             return;
         }
@@ -454,7 +455,7 @@ final class Registry {
         boolean isTaken = !entry.holders().isEmpty();
         entry.occupants.put(from, reported);
         if (settings.hasQuorum() && open && isTaken && standing == Standing.CONFIRMED) {
-            // The key was granted here after a settle. So this report is older than that, and its lease has ended.
+            // The key was granted here after a settle. So this report predates the grant, and its lease has ended.
             Revoked revocation = reported.revoke(term.key(), Loss.EXPIRED, Optional.empty());
             actions.add(new Send(from, new Revokes(view.id(), List.of(revocation))));
         } else if (entry.holders().size() > 1) {

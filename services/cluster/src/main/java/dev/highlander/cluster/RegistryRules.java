@@ -19,7 +19,7 @@ class RegistryRules {
     // With a quorum.
 
     /**
-     * Rule 1: two quorums must share a member, so a view with too many members grants nothing. That shows a wrong quorum
+     * Rule 1: two quorums must share a member, so a view with too many members grants nothing. This rule reveals a wrong quorum
      * early. It can't exclude two holders, since each side of a split may have few enough members.
      */
     boolean isTooLarge(int members, int mostMembers) {
@@ -32,15 +32,16 @@ class RegistryRules {
     }
 
     /**
-     * Rule 6: a key that nobody reports is granted a settle after that. By then the lease of an unknown holder has ended.
+     * Rule 6: a key that nobody reports is granted one settle after a quorum has reported. By then the lease of an unknown holder
+     * has ended.
      */
     long settledAt(long quorateAt, long settle, long installedAt) {
         return quorateAt == NEVER ? NEVER : quorateAt + settle;
     }
 
     /**
-     * Rule 6: the settle is skipped if no holder can be unknown. For that, somebody must know of an open view, and everybody
-     * whom the reporters were with since then must have reported.
+     * Rule 6: the settle is skipped if no holder can be unknown. A reporter must know of an open view, and all possible holders
+     * that the reporters name must have reported too.
      */
     boolean isEveryHolderKnown(Collection<PossibleHolders> reported, Set<Peer> reporters) {
         return reported.stream().anyMatch(PossibleHolders::sinceOpenView)

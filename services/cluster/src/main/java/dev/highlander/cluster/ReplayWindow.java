@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * Recognises messages that were recorded and are played back.
  *
- * <p>A message that is far behind the latest one of its sender counts as a replay, too. If it was not, the layers above send
- * it again.
+ * <p>A message that is far behind the latest one of its sender counts as a replay, too. If such a message was genuine, the layers
+ * above send it again.
  */
 final class ReplayWindow {
     /** How far behind the latest message another one may be. */
@@ -32,7 +32,7 @@ final class ReplayWindow {
         }
     };
 
-    /** {@code process} is the random part of a message's nonce, and {@code number} the counted one. */
+    /** {@code process} is the random part of a message's nonce, and {@code number} is its counter. */
     synchronized boolean recordIfNew(long process, long number) {
         Heard heard = processes.computeIfAbsent(process, p -> new Heard());
         if (number <= heard.latest - SPAN) {

@@ -9,11 +9,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows from when the settle of a registry counts. It continues over successive views of one coordinator, or each node that joins or
- * crashes would restart it.
+ * Tracks the start of a registry's settle. The settle continues over successive views of one coordinator. Otherwise each node
+ * that joins or crashes would restart it.
  *
- * <p>A member that has reported for each of these views was in no view between them. So it acknowledged nobody in the meantime whose
- * holds this node does not know. A report shows that even if it arrives when its view is over.
+ * <p>A member that has reported for each of these views was in no view between them. So it has acknowledged only members whose
+ * holds this node knows. A report proves this even if it arrives after the end of its view.
  */
 final class Settle {
     /** A report that is later than this many views is ignored. */
@@ -54,7 +54,7 @@ final class Settle {
         reportedAt.putIfAbsent(from, now);
     }
 
-    /** Takes a report for an earlier view, whose registry never saw the terms in it. */
+    /** Records a report for an earlier view, whose registry never saw the terms in it. */
     void reportedLate(Peer from, Report report, long now) {
         for (Settle earlier = previous; earlier != null; earlier = earlier.previous) {
             if (earlier.view.equals(report.view())) {
@@ -66,7 +66,7 @@ final class Settle {
         }
     }
 
-    /** For each reporter, the time since which it has acknowledged only members whose holds this node knows. */
+    /** Returns for each reporter the time since which it has acknowledged only members whose holds this node knows. */
     Map<Peer, Long> holdersKnownSince() {
         Map<Peer, Long> since = new HashMap<>(reportedAt);
         if (previous != null && !rules.isHolderMissing(previous.holders, reportedAt.keySet())) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It has no flow control, which would block the sender. Messages are small and few.
  */
 final class Stack {
-    /** Larger than a fragment. A stranger can make this node allocate as much. */
+    /** The largest frame. It must exceed a fragment, and a stranger can make this node allocate this much. */
     private static final int MOST_FRAME_BYTES = 1 << 20;
 
     private static final int FRAGMENT_BYTES = 60_000;
@@ -51,7 +51,7 @@ final class Stack {
         return channel;
     }
 
-    /** The same channel before its protocols are initialized. */
+    /** Builds the channel without initializing its protocols. */
     static JChannel uninitialized(
             String node, List<Protocol> transport, @Nullable Seal seal, Timings timings, Consumer<Problem> alarm) {
         List<Protocol> all = new ArrayList<>(transport.subList(0, 1));
@@ -80,7 +80,7 @@ final class Stack {
                 .setMergeTimeout(Math.min(timings.silence().toMillis(), LONGEST_MERGE_MILLIS)));
         all.add(new FRAG2().setFragSize(FRAGMENT_BYTES));
         for (Protocol each : all) {
-            each.enableStats(false); // Nobody reads them, and they delay the start and each change of the view.
+            each.enableStats(false); // Statistics would delay the start and each change of the view.
         }
         ChannelThreads.giveTo((TP) all.get(0));
         JChannel channel = new Channel(all);
@@ -111,7 +111,7 @@ final class Stack {
         tcp.setMaxLength(MOST_FRAME_BYTES);
         tcp.tcpNodelay(true); // Messages are few, and others wait for them.
         tcp.setSockConnTimeout(500);
-        tcp.setPeerAddrReadTimeout(300); // A connection that says nothing keeps others waiting for so long.
+        tcp.setPeerAddrReadTimeout(300); // A silent connection keeps other connections waiting this long.
         discovery.asyncDiscovery(true); // Otherwise it blocks the timer thread, which also sends heartbeats.
         return List.of(tcp, discovery, new DeathCheck());
     }

@@ -45,7 +45,7 @@ final class StatusClient<A> implements Receiver {
     }
 
     /**
-     * Sends texts to the members, and returns the texts of members since the last visit. The rest is as with {@link #status}.
+     * Sends texts to the members, and returns the texts of members since the last visit. Blocks as {@link #status} does.
      *
      * @throws Exception if the member does not answer
      */
@@ -80,7 +80,7 @@ final class StatusClient<A> implements Receiver {
         try {
             answer.complete(format.readAnswer(question.id(), content, frame, offset, length));
         } catch (IOException e) {
-            // This is not the answer, which may still come.
+            // This frame is not the answer. The answer may still come.
         }
     }
 }

@@ -83,7 +83,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
         return frame(out);
     }
 
-    /** Reads the answer to the question {@code id}, which has {@link #status} or {@link #texts}. */
+    /** Reads the answer to the question {@code id}, whose content is read by {@link #status} or {@link #texts}. */
     <A> A readAnswer(UUID id, WireReader.Element<A> content, byte[] frame, int offset, int length) throws IOException {
         return read(frame, offset, length, in -> {
             if (!in.readUuid().equals(id)) {

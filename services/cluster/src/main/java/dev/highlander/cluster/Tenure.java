@@ -20,7 +20,7 @@ final class Tenure {
     Stage stage = Stage.STARTING;
     /** The latest view in which the coordinator granted or confirmed this term. */
     ViewId confirmedIn;
-    /** The first beat that was sent after that. */
+    /** The first beat that was sent after the grant or confirmation in {@link #confirmedIn}. */
     long firstBeat;
     /** The moment from which the lease counts; null until a child may start. */
     @Nullable

@@ -20,8 +20,8 @@ record Timings(
     }
 
     /**
-     * How long a member waits until others have confirmed a view. After a merge, some never do. It reads no messages meanwhile, so it
-     * notices later that somebody has failed.
+     * How long a member waits until others have confirmed a view. After a merge, some never confirm. The waiting member reads no
+     * messages, so it notices a failure later.
      */
     Duration installed() {
         return join.dividedBy(2);

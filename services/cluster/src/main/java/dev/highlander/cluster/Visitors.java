@@ -18,7 +18,7 @@ final class Visitors {
     private static final int MOST_VISITORS = 100;
     private static final int MOST_TEXTS = 1000;
 
-    /** {@code texts} are those since {@code askedAt}. */
+    /** {@code texts} have arrived since {@code askedAt}. */
     private record Visitor(String namespace, long askedAt, List<String> texts) {}
 
     private final Map<UUID, Visitor> visitors = new HashMap<>();

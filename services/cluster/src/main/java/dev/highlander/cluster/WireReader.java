@@ -26,7 +26,7 @@ final class WireReader extends DataInputStream {
         super(new ByteArrayInputStream(bytes, offset, length));
     }
 
-    /** Reads an element that takes all of these bytes. */
+    /** Reads one element, and refuses bytes that are left over. */
     static <T> T read(byte[] bytes, int offset, int length, Element<T> element) throws IOException {
         WireReader in = new WireReader(bytes, offset, length);
         try {
@@ -81,7 +81,7 @@ final class WireReader extends DataInputStream {
         return choice(FLAGS);
     }
 
-    /** The given length may be wrong, so the list grows with the elements that are there. */
+    /** The given length may be wrong, so the list grows only as elements are read. */
     <T> List<T> list(Element<T> element) throws IOException {
         int size = readInt();
         if (size < 0 || size > available()) {

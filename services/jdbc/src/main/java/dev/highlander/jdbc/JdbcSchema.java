@@ -12,13 +12,13 @@ import java.util.Objects;
 public final class JdbcSchema {
     private JdbcSchema() {}
 
-    /** The databases that there is a schema for, by the names that {@link #sql} takes. */
+    /** Returns the supported databases, by the names that {@link #sql} takes. */
     public static List<String> databases() {
         return Dialect.names();
     }
 
     /**
-     * The statements that create the tables, each ended by a semicolon.
+     * Returns the statements that create the tables, each ended by a semicolon.
      *
      * @param database one of {@link #databases()}, such as {@code mysql}
      * @param longestLease the longest lease that any node will have
@@ -31,7 +31,7 @@ public final class JdbcSchema {
         return String.join(";\n\n", statements) + ";\n";
     }
 
-    /** The same for nodes with leases of up to {@link Lease#DEFAULT}. */
+    /** Returns the statements for nodes with leases of up to {@link Lease#DEFAULT}. */
     public static String sql(String database) {
         return sql(database, Lease.DEFAULT);
     }

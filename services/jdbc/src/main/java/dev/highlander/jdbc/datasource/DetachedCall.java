@@ -33,7 +33,7 @@ final class DetachedCall<T> implements Runnable {
     private final Consumer<T> late;
     private final Thread caller = Thread.currentThread();
 
-    /** The first to complete it decides who owns the result: the caller, or {@link #late}. */
+    /** The result belongs to the caller if the worker completes this first, and otherwise to {@link #late}. */
     private final CompletableFuture<T> answer = new CompletableFuture<>();
 
     // Guarded by this.
@@ -99,7 +99,7 @@ final class DetachedCall<T> implements Runnable {
         }
     }
 
-    /** After this, no interrupt reaches the next call on the same thread. */
+    /** Keeps later interrupts from reaching the next call on the same thread. */
     private synchronized void end() {
         worker = null;
     }

@@ -114,7 +114,7 @@ final class JdbcProxy implements InvocationHandler {
                 && handler.target == target;
     }
 
-    /** Answers without the driver, whose locks a call that was left behind may hold. */
+    /** Answers without the driver, because an abandoned call may still hold the driver's locks. */
     private @Nullable Object afterCut(String method) throws SQLException {
         return switch (method) {
             case "close", "cancel", "abort" -> null;
@@ -171,7 +171,7 @@ final class JdbcProxy implements InvocationHandler {
         JdbcProxy handler = new JdbcProxy(owner, result, self);
         try {
             return handler.as(result.getClass().getClassLoader(), INTERFACES.get(result.getClass()));
-        } catch (IllegalArgumentException e) { // one is sealed, or two can't share a proxy
+        } catch (IllegalArgumentException e) { // an interface is sealed, or two can't share a proxy
             return handler.as(JdbcProxy.class.getClassLoader(), type);
         }
     }

@@ -24,14 +24,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that is <em>cut</em> when its term is over, unless it was closed before. A cut has these steps, and none waits long
- * for the one before it:
+ * A connection that is <em>cut</em> when its term is over, unless it was closed before. A cut has these steps, and none waits
+ * long for the one before it:
  *
  * <ol>
  *   <li>Further calls are refused.
  *   <li>The statement is cancelled, because a server goes on with it when only the socket is closed.
  *   <li>The connection is aborted.
- *   <li>The child stops waiting for a {@link DetachedCall} that has survived all that.
+ *   <li>The child stops waiting for a {@link DetachedCall} that has survived these steps.
  * </ol>
  */
 final class TermConnection {
@@ -51,7 +51,7 @@ final class TermConnection {
     /** Lets a cancel begin even if no time is left: drivers refuse it after the abort. */
     private static final long SHORTEST_CANCEL_MILLIS = 10;
 
-    /** How long a connection may take to go back to its pool before it is taken for one that hangs. */
+    /** How long a connection may take to return to its pool before it counts as hanging. */
     private static final long GIVING_BACK_MILLIS = 100;
 
     private static final ScheduledThreadPoolExecutor WATCH =
@@ -65,10 +65,10 @@ final class TermConnection {
 
     private enum State {
         OPEN,
-        /** Its user gives it back, and that may need an answer from the server. */
+        /** The child is closing the connection, which may need an answer from the server. */
         CLOSING,
         CUT,
-        /** It may be another user's by now. */
+        /** The connection no longer belongs to the term, and another thread may use it by now. */
         UNTIED
     }
 
@@ -92,7 +92,7 @@ final class TermConnection {
     private final AtomicBoolean killSeen = new AtomicBoolean();
     private final List<Subscription> watches = new CopyOnWriteArrayList<>();
 
-    /** Completes when the server has ended the statement, or when the time for that is over. */
+    /** Completes when the server has ended the statement, or when the cancel has timed out. */
     private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
 
     /** Completes when the child has waited long enough for the cancel and the abort. */
@@ -104,7 +104,10 @@ final class TermConnection {
     /** Changed under the lock of this object. */
     private volatile State state = State.OPEN;
 
-    /** By the wall clock, which goes on while the machine is suspended. A step of it only changes how long a cancel is awaited. */
+    /**
+     * The time until which the key is certain. The wall clock is used because it goes on while the machine is suspended. A clock
+     * step only changes how long a cancel is awaited.
+     */
     private volatile long certainUntilMillis;
 
     private TermConnection(Connection connection, Term term, boolean detached) {
@@ -264,7 +267,7 @@ final class TermConnection {
         } else {
             certainUntilMillis = System.currentTimeMillis() + remaining.toMillis();
         }
-        // Only a call that the kill finds is cut. The child may still clean up, because it has its key.
+        // A kill cuts only if a call is in progress. The child may still clean up, because it has its key.
         if (term.isKilled() && !killSeen.getAndSet(true) && !calls.isEmpty()) {
             cut();
         }
@@ -305,7 +308,7 @@ final class TermConnection {
         try {
             do {
                 if (connection.isClosed()) {
-                    break; // it has gone back by another way, and may be another user's
+                    break; // it has returned to its pool by another way, and may be another user's
                 }
                 Cancel.send(
                         connection,

@@ -20,16 +20,16 @@ import javax.sql.DataSource;
  * A data source whose connections end with the term of the singleton that uses them.
  *
  * <p>A thread that waits for a database ignores interrupts. If the database freezes, a singleton's key is lost, its child can't
- * end, and the JVM is halted before another node starts one. Here the statement is cancelled and the connection is aborted as soon
- * as the term is over, so the child gets an exception and ends. It gets no new connection.
+ * end, and the JVM is halted before another node starts one. This wrapper cancels the statement and aborts the connection as soon
+ * as the term is over, so the child gets an exception and ends. The child gets no new connection.
  *
  * <pre>{@code
  * DataSource database = TermDataSource.of(pool);
  * highlander.run("relay", term -> relay(database, term));
  * }</pre>
  *
- * <p>This holds for connections that were taken by the {@linkplain Term#current() child's own threads}. All others stay as they
- * are, and none needs a {@code socketTimeout}.
+ * <p>The wrapper affects only connections that the {@linkplain Term#current() child's own threads} take. No connection needs a
+ * {@code socketTimeout}.
  */
 public final class TermDataSource implements DataSource {
     /** Agroal is missing, because under JTA it binds a connection to the transaction of a thread. */
@@ -40,7 +40,7 @@ public final class TermDataSource implements DataSource {
             "com.mchange.v2.c3p0.ComboPooledDataSource",
             "org.postgresql.ds.PGSimpleDataSource");
 
-    /** While this thread asks a data source: the connections that were tied meanwhile, by data sources behind that one. */
+    /** The connections that inner data sources have tied while this thread asks an outer one. */
     private static final ThreadLocal<List<TermConnection>> INNER = new ThreadLocal<>();
 
     private final DataSource source;
@@ -61,8 +61,8 @@ public final class TermDataSource implements DataSource {
     }
 
     /**
-     * {@link #of} for a source whose connections are not bound to a thread, which rules out JTA. Calls that may wait for the
-     * database are made on another thread. So a child stops waiting when its term is over, whatever pool and driver do.
+     * Like {@link #of}, for a source whose connections are not bound to a thread, which rules out JTA. Calls that may wait for
+     * the database are made on another thread. So a child stops waiting when its term is over, whatever pool and driver do.
      */
     public static DataSource ofPool(DataSource pool) {
         return new TermDataSource(Objects.requireNonNull(pool, "pool"), true);
@@ -78,7 +78,7 @@ public final class TermDataSource implements DataSource {
 
     /**
      * Ties a connection to the term of the current thread, for frameworks that can't replace a data source by another one.
-     * Gives {@code connection} itself on a thread that belongs to no singleton. Calls stay on their caller's thread.
+     * Returns {@code connection} itself on a thread that belongs to no singleton. Calls stay on their caller's thread.
      *
      * @throws SQLException if the term is over; the connection is closed then
      */
@@ -134,8 +134,8 @@ public final class TermDataSource implements DataSource {
     }
 
     /**
-     * The source may open connections by another {@code TermDataSource}. Only the one that it passes on stays tied: a pool keeps the
-     * others for all threads.
+     * Takes a connection on the caller's thread. The source may open connections through another {@code TermDataSource}. Only the
+     * connection that it returns stays tied, because a pool keeps the others for all threads.
      */
     private Connection takeHere(Work<Connection> request, Term term) throws SQLException {
         List<TermConnection> outer = INNER.get();

@@ -5,9 +5,9 @@ import java.sql.SQLException;
 
 /** Makes connections that belong to Highlander alone until they are closed. */
 public interface Connector {
-    /** Blocks for as long as the driver likes. */
+    /** May block without limit, depending on the driver. */
     Connection open() throws SQLException;
 
-    /** For people; without a password. */
+    /** Describes the database for messages, without a password. */
     String where();
 }

@@ -26,7 +26,9 @@ public final class LogIns {
         this.node = node;
     }
 
-    /** Begins a log-in, since earlier ones may hang for ever. Cancel the result to give up. */
+    /**
+     * Returns a spare connection, or begins a new log-in, because earlier ones may hang for ever. Cancel the result to give up.
+     */
     public synchronized CompletableFuture<Connection> next() {
         latest = new CompletableFuture<>();
         if (spare != null) {
@@ -74,19 +76,19 @@ public final class LogIns {
         }
     }
 
-    /** Closes a connection whatever it does at the moment, and returns at once. */
+    /** Closes a connection even if it is busy, and returns at once. */
     public void abort(Connection open) {
         var unused = time.fork("highlander-jdbc-abort " + node, () -> close(open, true));
     }
 
-    /** A pool has to notice that a connection is broken or has other settings, and so it is aborted first. */
+    /** Aborts a used connection first. Otherwise its pool would not notice that it is broken or has other settings. */
     public static void close(Connection open, boolean used) {
         try (open) {
             if (used) {
                 open.abort(Runnable::run);
             }
         } catch (SQLException | RuntimeException e) {
-            // It is closed, or its database will notice.
+            // The connection is closed already, or the database will notice that it is gone.
         }
     }
 }

@@ -8,11 +8,13 @@ import java.util.stream.Collectors;
 /** The part of a JDBC URL that people may see: driver, hosts and database. Each driver has other places for secrets. */
 public final class PublicUrl {
     private static final Pattern DRIVER = Pattern.compile("jdbc:([\\w+-]+:)*(//)?");
-    /** Parameters follow. If an {@code @} comes before the next {@code =}, the character belongs to a password instead. */
+    /**
+     * The start of the parameters. If an {@code @} comes before the next {@code =}, the character belongs to a password instead.
+     */
     private static final Pattern PARAMETERS = Pattern.compile("[?;](?![^=]*@)");
-    /** The same for drivers that know no other separator. A {@code ;} belongs to a password there. */
+    /** The start of the parameters for drivers that only know {@code ?}. A {@code ;} belongs to a password there. */
     private static final Pattern QUERY = Pattern.compile("\\?(?![^=]*@)");
-    /** Of MySQL, {@code (host=db,port=3306)} or {@code (host=db)(port=3306)}; of Oracle, the latter. */
+    /** A host as {@code (host=db)(port=3306)}, which MySQL and Oracle accept, or as MySQL's {@code (host=db,port=3306)}. */
     private static final Pattern HOST = Pattern.compile(
             "[(,]\\s*host\\s*=([^(),]*)(\\)?\\s*[(,]\\s*port\\s*=([^(),]*))?", Pattern.CASE_INSENSITIVE);
 

@@ -5,7 +5,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Properties;
 
-/** Connections to a JDBC URL. */
+/** Opens connections to a JDBC URL. */
 public final class UrlConnector implements Connector {
     private final String url;
     private final Properties properties;
@@ -43,7 +43,7 @@ public final class UrlConnector implements Connector {
             if (!message.contains(url)) {
                 throw e;
             }
-            // The URL may have a password, and logs show causes too. So this one has no cause.
+            // The URL may contain a password, and logs show causes too. So the new exception has no cause.
             throw e instanceof SQLException sql
                     ? new SQLException(message.replace(url, where()), sql.getSQLState(), sql.getErrorCode())
                     : new SQLException(message.replace(url, where()));

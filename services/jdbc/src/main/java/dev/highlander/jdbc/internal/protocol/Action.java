@@ -6,10 +6,10 @@ import java.util.Map;
 
 /** An order of {@link TableProtocol} to its runner. */
 public sealed interface Action {
-    /** Sends a request; {@link Event.Replied} brings its number back. Opens a connection if there is none. */
+    /** Sends a request, and opens a connection if there is none. {@link Event.Replied} brings back the number. */
     record Send(long number, Request request) implements Action {}
 
-    /** Closes the connection, since no reply came within so many nanoseconds. */
+    /** Closes the connection, because no reply came within {@code limit} nanoseconds. */
     record Disconnect(long limit) implements Action {}
 
     /** The child may start while the trust of {@code run} lasts. */
@@ -21,21 +21,21 @@ public sealed interface Action {
     record Lose(long hold, Loss why) implements Action {}
 
     /**
-     * Nothing is taken before {@code until}, because the tables may have forgotten who runs.
+     * No key is taken before {@code until}, because the tables may have lost the row of a holder.
      *
-     * @param rowsAreLost whether this node has seen that, although the server is the same
+     * @param rowsAreLost whether this node has seen its own rows vanish, although the server is the same
      */
     record Wait(long until, Server server, boolean rowsAreLost) implements Action {}
 
-    /** The first heartbeat of a run reached another server than the one that was looked at. */
+    /** The first heartbeat of a run reached another server than the {@link Request.Look} before it. */
     record Stray() implements Action {}
 
-    /** Answers somebody here. {@link Reply.None} if the database can't be asked at the moment. */
+    /** Answers a question of this node. The reply is {@link Reply.None} if the database can't be asked at the moment. */
     record Answer(long question, Reply reply) implements Action {}
 
-    /** Tells those who listen a text that has arrived. */
+    /** Passes a text that has arrived to the listeners. */
     record Told(String text) implements Action {}
 
-    /** Tells all notes to those who listen, before anything that follows. */
+    /** Passes all notes to the listeners, before any later action. */
     record Recalled(Map<String, String> texts) implements Action {}
 }

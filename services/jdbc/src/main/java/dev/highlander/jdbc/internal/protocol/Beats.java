@@ -20,7 +20,7 @@ public final class Beats {
         this.rules = rules;
     }
 
-    /** Takes the rows of all other runs. Returns whether keys may have come free since the last time. */
+    /** Records the rows of all other runs. Returns whether keys may have come free since the last call. */
     public boolean read(List<NodeRow> rows, Moment sent, Moment received) {
         boolean freed = false;
         for (NodeRow row : rows) {
@@ -44,7 +44,7 @@ public final class Beats {
         return !seen.isEmpty();
     }
 
-    /** A run whose beat has stood still for too long, if there is one. */
+    /** Returns a run whose beat has stood still for too long, or null. */
     @Nullable
     NodeRow dead(long now) {
         return seen.values().stream()
@@ -72,7 +72,7 @@ public final class Beats {
         seen.remove(run);
     }
 
-    /** When {@link #dead} will find the next run if its beat stands still. */
+    /** Returns the time at which {@link #dead} finds the next run, if that run's beat stands still. */
     long nextDeadAt(long now) {
         return seen.values().stream()
                 .mapToLong(this::deadAt)

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Everyone on this node who wants a key, the next one first, and the hold of one of them. */
+/** The claims of this node for one key, in the order in which they get it, and the present hold. */
 final class Contest {
     final String key;
     final String name;
@@ -12,7 +12,7 @@ final class Contest {
 
     @Nullable
     Tenure held;
-    /** Until then the key is left to other nodes, since this one has just released it. */
+    /** This node does not take the key before this time, so that other nodes get a turn after its release. */
     long leftUntil;
 
     /** A key of this node, from the reply to its take to its release. */

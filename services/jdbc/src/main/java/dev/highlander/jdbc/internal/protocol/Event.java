@@ -2,7 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 /** An event for {@link TableProtocol}. */
 public sealed interface Event {
-    /** Somebody here wants a key. {@code name} is for people who read the table. */
+    /** A claimant wants a key. {@code name} is for people who read the table. */
     record Claim(long claim, String key, String name) implements Event {}
 
     record Withdraw(long claim) implements Event {}
@@ -10,13 +10,13 @@ public sealed interface Event {
     /** The child is down, or was never started. */
     record Release(long hold) implements Event {}
 
-    /** Somebody here has a question that is no part of the protocol. */
+    /** A caller on this node has a question that is not part of the protocol. */
     record Ask(Request.Question question) implements Event {}
 
     /** This node has a text for all others. */
     record Say(String text) implements Event {}
 
-    /** Somebody here wants to hear all notes, now and in each run, before this node takes a key. */
+    /** A listener wants all notes: now, and in each later run before this node takes a key. */
     record Recall() implements Event {}
 
     record Replied(long request, Reply reply) implements Event {}

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the texts of {@link Messages} in a table of their own. Has no threads, no I/O and no clock.
  *
- * <p>Each poll also counts the rows of that table, so it costs nothing while nobody says anything. Otherwise each poll is
- * followed by a look at the texts. Their sender deletes them after {@link #KEPT_NANOS}. If it is gone, others do that later.
+ * <p>Each poll also counts the rows of that table, and the texts are read only if there are any. A sender deletes its texts after
+ * {@link #KEPT_NANOS}. If the sender is gone, other nodes delete them later.
  */
 final class Mailbox {
-    /** Nodes poll at least once a second. */
+    /** How long a text stays in the table. Nodes poll at least once a second. */
     static final long KEPT_NANOS = 10_000_000_000L;
 
     private static final long LEFT_BEHIND_NANOS = 3 * KEPT_NANOS;
     private static final int MOST_WAITING = 1000;
     private static final int BATCH = 50;
-    /** How often a request is sent. A broken table must not keep this node busy for ever. */
+    /** The most attempts to send a text. A broken table must not keep this node busy for ever. */
     private static final int MOST_ATTEMPTS = 3;
 
     private final Supplier<String> newId;
@@ -51,7 +51,7 @@ final class Mailbox {
         this.newId = newId;
     }
 
-    /** The oldest text is lost if the database is away for long. */
+    /** Queues a text. The oldest texts are dropped if the database is unreachable for long. */
     void send(String text) {
         waiting.add(text);
         if (waiting.size() > MOST_WAITING) {
@@ -59,7 +59,7 @@ final class Mailbox {
         }
     }
 
-    /** A poll has found so many texts in the table. Those of the first poll are not for this node. */
+    /** Records how many texts a poll has counted. Texts that the first poll finds are older than this node, and are skipped. */
     void polled(long count) {
         skips |= !isPolled && count > 0;
         isPolled = true;
@@ -73,7 +73,7 @@ final class Mailbox {
     @Nullable
     Request next(long now) {
         if (!isPolled) {
-            return null; // it is not known yet whether there is a table for them
+            return null; // only the first poll shows whether the table of messages exists
         }
         if (unconfirmed == null && !waiting.isEmpty()) {
             sender = sender == null ? newId.get() : sender;
@@ -95,17 +95,17 @@ final class Mailbox {
                 .filter(each ->
                         now - each.getValue() >= (each.getKey().sender.equals(sender) ? KEPT_NANOS : LEFT_BEHIND_NANOS))
                 .map(Map.Entry::getKey)
-                .max(Comparator.comparingLong(Id::number)) // with it go the earlier ones of its sender
+                .max(Comparator.comparingLong(Id::number)) // this also deletes the sender's earlier texts
                 .map(id -> new Request.Forget(id.sender, id.number))
                 .orElse(null);
     }
 
-    /** The database has confirmed the texts that were sent. */
+    /** Records that the database has confirmed the texts that were sent. */
     void said() {
         unconfirmed = null;
     }
 
-    /** Nobody knows whether the texts that were sent are in the table. */
+    /** Records a failed attempt. The texts may or may not be in the table. */
     void failed() {
         attempts++;
         if (attempts == MOST_ATTEMPTS) {
@@ -130,7 +130,7 @@ final class Mailbox {
         return texts;
     }
 
-    /** That text and the earlier ones of its sender are deleted. */
+    /** Records that the texts of a sender are deleted, up to the number {@code upTo}. */
     void forgotten(String by, long upTo) {
         seen.keySet().removeIf(id -> id.sender.equals(by) && id.number <= upTo);
     }

@@ -12,13 +12,13 @@ public sealed interface Reply {
 
     record Looked(Server server) implements Reply {}
 
-    /** {@code texts} is the number of texts that are there for all nodes. */
+    /** The rows of all runs. {@code texts} counts the rows of this namespace in the table of messages. */
     record Nodes(List<NodeRow> rows, long texts) implements Reply {}
 
     /** The row of one run. */
     record NodeRow(String run, long beat, long freed, long lease) {}
 
-    /** Keys and their tokens: those that are free, that were taken, or that the run has, as the request asked. */
+    /** Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the run. */
     record Keys(Map<String, Long> tokens) implements Reply {}
 
     record Texts(List<TextRow> rows) implements Reply {}
@@ -37,6 +37,6 @@ public sealed interface Reply {
     /** The database refuses the request, or a lock blocks it. A quick second attempt would fare the same. */
     record Refused() implements Reply {}
 
-    /** Nobody knows what came of it. The connection is closed, and the request may still be executed. */
+    /** The outcome is unknown. The connection is closed, and the request may still be executed. */
     record None() implements Reply {}
 }

@@ -12,7 +12,7 @@ public sealed interface Request {
     /** A request to the table of texts. Taking keys does not depend on it. */
     sealed interface AboutTexts extends Request {}
 
-    /** Reads what {@link Server} has, and checks that this user may take keys. */
+    /** Reads the values of {@link Server}, and checks that this user may take keys. */
     record Look() implements Request {}
 
     /** Inserts the row of a new run. */
@@ -58,7 +58,7 @@ public sealed interface Request {
     /** Adds texts for other nodes, by their numbers. */
     record Say(String sender, Map<Long, String> texts) implements AboutTexts {}
 
-    /** Reads the texts that are there, in the order of their senders and numbers. */
+    /** Reads all texts of the namespace, in the order of their senders and numbers. */
     record Hear() implements AboutTexts {}
 
     /** Deletes the texts of a sender up to a number. */
@@ -67,12 +67,12 @@ public sealed interface Request {
     /** Reads all notes. */
     record Recall() implements Request {}
 
-    /** A request of somebody here, who waits for the answer to this number. */
+    /** A request whose caller waits for the answer. The number matches the answer to the caller. */
     sealed interface Question extends Request {
         long number();
     }
 
-    /** Puts a note in the place of an earlier one, or removes that if the text is empty. */
+    /** Writes or replaces a note. An empty text removes the note. */
     record Keep(long number, String id, String text) implements Question {}
 
     /** Reads who holds a key. */

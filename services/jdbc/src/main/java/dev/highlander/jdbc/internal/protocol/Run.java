@@ -11,15 +11,15 @@ final class Run {
     /** The start of the present lease; null before the first confirmed heartbeat. */
     @Nullable
     Moment trust;
-    /** The beat that its row has at least. */
+    /** A lower bound of the beat in this run's row. */
     long lowestBeat;
-    /** When it may take keys; unknown before the first confirmed heartbeat. */
+    /** The time from which this run may take keys. It is unknown before the first confirmed heartbeat. */
     long takesFrom = Long.MAX_VALUE;
-    /** Whether others shall learn that a node has waited long enough. */
+    /** Whether this run must still record the end of its first wait, which spares other nodes theirs. */
     boolean settles;
-    /** Holds that are not released yet. */
+    /** The number of holds that are not released yet. */
     int holds;
-    /** The number of releases, and the number that others can read. */
+    /** The number of releases. {@link #freedTold} is the number that the last confirmed heartbeat wrote. */
     long freed;
 
     long freedTold;

@@ -58,7 +58,7 @@ final class Setbacks {
         }
     }
 
-    /** Forgets requests that were not sent again for a lease. Nobody needs them any more. */
+    /** Forgets failed requests that were not repeated for a lease, because they are no longer needed. */
     void expire(long now) {
         byKind.values()
                 .removeIf(setback -> now - setback.retryAt >= rules.lease().nanos());
@@ -111,7 +111,7 @@ final class Setbacks {
         return !byKind.isEmpty();
     }
 
-    /** Whether a request keeps failing that taking keys depends on. */
+    /** Whether a request that is needed to take keys keeps failing. */
     boolean hinder() {
         return byKind.entrySet().stream()
                 .anyMatch(each ->

@@ -41,19 +41,19 @@ public final class TableProtocol {
     private final Map<Long, Contest> claims = new HashMap<>();
     private final Map<Long, Tenure> holds = new LinkedHashMap<>();
     private final Map<Long, Request> questions = new LinkedHashMap<>();
-    /** Keys that somebody here wants and nobody here has. */
+    /** Keys that this node claims and does not hold. */
     private final Set<String> open = new HashSet<>();
     /** Keys whose rows have to be read or created, with their names. Sorted, so that two nodes don't deadlock. */
     private final SortedMap<String, String> unknown = new TreeMap<>();
     /** Open keys that had no living holder when they were last read, with their tokens. */
     private final SortedMap<String, Long> free = new TreeMap<>();
-    /** Keys that the present run has in the table and shall not keep, with the tokens of their terms. */
+    /** Keys that the present run must still release in the table, with the tokens of their terms. */
     private final SortedMap<String, Long> givenUp = new TreeMap<>();
 
     private @Nullable Run run;
     /** Runs that are over, while their rows may still be there. */
     private final List<Run> over = new ArrayList<>();
-    /** The incarnation that has lost rows of this node, until a run has waited in full since then (rule 10). */
+    /** The incarnation that has lost rows of this node. It is cleared when a run has completed a first wait (rule 10). */
     private @Nullable String doubted;
 
     private @Nullable Flight flight;
@@ -70,15 +70,15 @@ public final class TableProtocol {
     private long readFreeAt;
     private boolean countDiffers;
     /**
-     * The last heartbeat was so slow that the next one is due. While no key is held, something else goes first then, or
-     * nothing else ever would.
+     * The last heartbeat was so slow that the next is already due. One other request goes first, or heartbeats would starve it.
+     * This is skipped while a key is held, because the lease depends on the heartbeats.
      */
     private boolean othersFirst;
-    /** The last request was a question. Something else goes first then, so that many questions delay no heartbeat. */
+    /** The last request was a question. Another kind of request goes next, so that many questions delay no heartbeat. */
     private boolean askedLast;
-    /** Whether anybody here wants to know the notes. */
+    /** Whether a listener wants the notes. */
     private boolean recalls;
-    /** How often the notes may still be asked for before a key is taken. A broken table must not stop this node for ever. */
+    /** The remaining attempts to read the notes before a key is taken. A broken table must not stop this node for ever. */
     private int recallsLeft;
 
     private List<Action> actions = new ArrayList<>();
@@ -131,7 +131,7 @@ public final class TableProtocol {
         return actions;
     }
 
-    /** When {@link Event.Tick} is due if nothing else happens before. */
+    /** Returns the time at which {@link Event.Tick} is due, unless another event comes first. */
     public long wakeAt() {
         if (isFinished()) {
             return NEVER;
@@ -175,7 +175,7 @@ public final class TableProtocol {
         return closing && holds.isEmpty() && run == null && over.isEmpty();
     }
 
-    // What claimants want.
+    // Claims and releases.
 
     private void claim(Event.Claim claim) {
         if (closing) {
@@ -209,7 +209,7 @@ public final class TableProtocol {
         Contest contest = held.contest();
         contest.held = null;
         if (contest.claims.remove(held.claim())) {
-            contest.claims.add(held.claim()); // others in this process come first
+            contest.claims.add(held.claim()); // other claims of this process come first
         }
         if (held.run() == run) {
             givenUp.put(contest.key, held.token());
@@ -238,7 +238,7 @@ public final class TableProtocol {
         return contest;
     }
 
-    // What becomes of the run.
+    // The end of a run.
 
     private void endLease() {
         if (run != null
@@ -248,7 +248,7 @@ public final class TableProtocol {
         }
     }
 
-    /** Its row stays until its children are down, and a new run begins meanwhile. */
+    /** Ends a run. Its row stays until its children are down, and a new run begins meanwhile. */
     private void end(Run ended, Loss why) {
         run = null;
         over.add(ended);
@@ -264,7 +264,7 @@ public final class TableProtocol {
         }
     }
 
-    /** Rule 10: others may still run keys that the table shows as free. */
+    /** Rule 10: other nodes may still run keys that the table shows as free. */
     private void endForLostRows(Run present) {
         doubted = rules.waitsAfterLostRows() ? present.server.incarnation() : null;
         end(present, Loss.REVOKED);
@@ -278,7 +278,7 @@ public final class TableProtocol {
         return run != null && run.id.equals(id);
     }
 
-    // What to send next.
+    // The choice of the next request.
 
     private void sendNext() {
         if (flight != null || now.at() < pausedUntil) {
@@ -317,12 +317,12 @@ public final class TableProtocol {
         return question == null ? nextOf(run) : question;
     }
 
-    /** Its request must be sent, since {@link Mailbox#next} returns some of them only once. */
+    /** The caller must send the returned request, because {@link Mailbox#next} returns some requests only once. */
     private @Nullable Request nextQuestion(Run present) {
         if (!questions.isEmpty()) {
             return questions.values().iterator().next();
         }
-        boolean beatsFirst = present.holds > 0 && now.at() >= beatAt; // a child depends on that heartbeat
+        boolean beatsFirst = present.holds > 0 && now.at() >= beatAt; // a child depends on the heartbeat
         return beatsFirst || !allows(Request.AboutTexts.class) ? null : mailbox.next(now.at());
     }
 
@@ -401,7 +401,7 @@ public final class TableProtocol {
                 : new Request.Take(present.id, present.server.incarnation(), present.lowestBeat, keys);
     }
 
-    // What came of it.
+    // Replies.
 
     private void replied(Flight done, Reply reply) {
         flight = null;
@@ -478,14 +478,17 @@ public final class TableProtocol {
         }
     }
 
-    /** Nothing works without heartbeats and looks. A question is not asked again. */
+    /**
+     * Whether a failure delays only this kind of request. Everything depends on heartbeats and looks, and a question is not
+     * repeated.
+     */
     private static boolean isDelayedAlone(Request request) {
         return !(request instanceof Request.Beat
                 || request instanceof Request.Look
                 || request instanceof Request.Question);
     }
 
-    /** What is still wanted is sent again in its turn, since it is derived from the state. */
+    /** Handles a failed request. No retry is queued, because {@link #next} derives each request from the state. */
     private void failed(Request request, Reply reply) {
         boolean isUnknown = !(reply instanceof Reply.Undone);
         if (request instanceof Request.Enter enter
@@ -498,7 +501,7 @@ public final class TableProtocol {
             readFreeAt = now.at();
             countAt = now.at();
         } else if (request instanceof Request.Leave leave && closing) {
-            over.removeIf(each -> each.id.equals(leave.run())); // the others will find that it is gone
+            over.removeIf(each -> each.id.equals(leave.run())); // other nodes will delete the row
         } else if (request instanceof Request.Leave) {
             Collections.rotate(over, -1); // only this row may be locked
         } else if (request instanceof Request.Fence fence) {
@@ -506,7 +509,7 @@ public final class TableProtocol {
         } else if (request instanceof Request.Question question && isUnknown) {
             answer(question.number(), new Reply.None());
         } else if (request instanceof Request.Recall && !(reply instanceof Reply.Refused)) {
-            recallsLeft--; // a lock on the table does not count: it passes, and a pause may be behind it
+            recallsLeft--; // a lock on the table does not count: it passes, and may hide a paused key
         } else if (request instanceof Request.Say) {
             mailbox.failed();
         }
@@ -600,7 +603,7 @@ public final class TableProtocol {
     private void took(Request.Take take, Map<String, Long> taken) {
         free.keySet().removeAll(take.keys().keySet());
         if (run == null || !isPresent(take.run())) {
-            return; // these keys are free again when its row is deleted
+            return; // these keys come free when the ended run's row is deleted
         }
         for (Map.Entry<String, Long> each : taken.entrySet()) {
             Contest contest = contests.get(each.getKey());
@@ -632,7 +635,7 @@ public final class TableProtocol {
         });
     }
 
-    /** A take whose reply was lost has given this run keys that it does not know of. */
+    /** Compares the holds with the table. A take whose reply was lost may have given this run keys that it does not know of. */
     private void compare(Run present, Map<String, Long> tokens) {
         countDiffers = false;
         for (Tenure held : holds.values()) {

@@ -1,15 +1,13 @@
 package dev.highlander.jdbc.internal.protocol;
 
-import dev.highlander.jdbc.internal.session.TableSql;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Moment;
 
 /**
- * The rules that safety rests on, numbered as in {@code proof/spec/table.md}. Those that are missing here, and parts of
- * others, are conditions of the statements in {@link TableSql}.
+ * The rules that safety rests on, numbered as in {@code proof/spec/table.md}. The remaining rules, and parts of these, are
+ * conditions of the statements in {@code TableSql}.
  *
- * <p>Each method depends on its arguments alone. Tests override one at a time, and the simulation then finds two running
- * copies.
+ * <p>Each method depends on its arguments alone. Tests override one at a time, and the simulation then finds two running copies.
  */
 public class TableRules {
     private static final long SECOND = 1_000_000_000L;
@@ -46,7 +44,7 @@ public class TableRules {
         return holds == 0;
     }
 
-    /** Rule 4: a token is greater than all earlier ones, also than those that a failover has lost. */
+    /** Rule 4: a token is greater than all earlier ones, including tokens that a failover has lost. */
     long nextToken(long seen, long clockMillis) {
         return Math.max(seen + 1, clockMillis);
     }
@@ -75,7 +73,9 @@ public class TableRules {
                 || (!server.incarnationMayReturn() && server.settled().equals(server.incarnation()));
     }
 
-    /** Rule 8: how long a run waits otherwise, from the receipt of the reply to its first heartbeat. */
+    /**
+     * Rule 8: how long a run waits if the server is not settled, counted from the receipt of the reply to its first heartbeat.
+     */
     long firstWait(Server server) {
         return deadAfter(server.longestLease());
     }
@@ -87,12 +87,12 @@ public class TableRules {
 
     // Times that safety does not rest on.
 
-    /** From one poll to the next: a tenth of the lease, at most a second. */
+    /** The time between two polls: a tenth of the lease, at most a second. */
     final long poll() {
         return Math.min(SECOND, lease.nanos() / 10);
     }
 
-    /** Keys in one request. A short lease has a short reply limit, so it needs small batches. */
+    /** The most keys in one request. A short lease has a short reply limit, so it needs small batches. */
     final int batch() {
         return (int) Math.max(10, Math.min(LARGEST_BATCH, lease.length().toMillis() / 10));
     }
@@ -102,12 +102,12 @@ public class TableRules {
         return isUrgent ? lease.replyLimit() : Math.max(lease.replyLimit(), 10 * SECOND);
     }
 
-    /** The pause after so many requests without a reply. */
+    /** The pause after {@code failures} requests without a reply. */
     final long pause(int failures) {
         return failures <= 1 ? 0 : Math.min(poll(), (SECOND / 40) << Math.min(failures, 10));
     }
 
-    /** The pause after so many refusals: from half a poll to a lease. */
+    /** The pause after {@code failures} refusals: from half a poll to a lease. */
     final long backoff(int failures) {
         return Math.min(lease.nanos(), (poll() / 4) << Math.min(failures, 16));
     }

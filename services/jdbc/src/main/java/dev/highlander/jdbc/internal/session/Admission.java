@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks that a server and its tables can keep keys, and creates the tables where nobody has. */
+/** Checks that a server and its tables can keep keys, and creates the tables if they are missing. */
 final class Admission {
     private static final long MILLI = 1_000_000L;
-    /** A SQL state, after which the tables are created. */
+    /** The SQL state of a missing table. An error with this state leads to the creation of the tables. */
     private static final String TABLE_UNUSABLE = "42000";
 
     private final Connection connection;
@@ -47,8 +47,9 @@ final class Admission {
     }
 
     /**
-     * MySQL's default locks the rows that a take only looks at. Where it logs statements it allows no other level, and that
-     * is as safe. Other databases have the right default, and behind a pooler the level would stay with the next client.
+     * Sets READ COMMITTED on MySQL, whose default level locks rows that a take only reads. A server that logs statements must
+     * keep its default, which is just as safe. Other databases have the right default, and behind a pooler the next client would
+     * inherit the level.
      */
     private void isolate() throws SQLException {
         if (dialect == Dialect.MYSQL || dialect == Dialect.MARIADB) {
@@ -100,7 +101,7 @@ final class Admission {
 
     private void probe() throws SQLException {
         for (String probe : TableSql.PROBES) {
-            long unused = statements.update(Sql.of(probe));
+            statements.update(Sql.of(probe));
         }
     }
 
@@ -122,7 +123,10 @@ final class Admission {
         return server;
     }
 
-    /** The last statement makes the tables usable. Another node may have begun in another schema before it. */
+    /**
+     * The last statement makes the tables usable. So the check for a second set is repeated before it: another node may have
+     * begun in another schema.
+     */
     private Server createTables(SQLException why) throws SQLException, RefusedException {
         List<String> schema = dialect.schema(identity.lease().length().toMillis());
         for (int i = 0; i < schema.size(); i++) {
@@ -169,7 +173,7 @@ final class Admission {
         return rows.get(0);
     }
 
-    /** Unknown counts as replicated. */
+    /** A server that does not tell counts as replicated. */
     private boolean incarnationMayReturn() throws SQLException {
         return !dialect.replication().isEmpty()
                 && !identity.notReplicated()

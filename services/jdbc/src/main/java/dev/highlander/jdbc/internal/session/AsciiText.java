@@ -1,10 +1,10 @@
 package dev.highlander.jdbc.internal.session;
 
-/** Names in ASCII, since a table may be in any encoding, with {@code \u0142} for a character such as ł. */
+/** Stores names in ASCII, because a table may have any encoding. It writes {@code \u0142} for a character such as ł. */
 public final class AsciiText {
     private AsciiText() {}
 
-    /** At most {@code longest} characters. What is cut off is missed by people only. */
+    /** Returns at most {@code longest} characters. Names are only for people, so a cut does no harm. */
     static String write(String text, int longest) {
         StringBuilder ascii = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {

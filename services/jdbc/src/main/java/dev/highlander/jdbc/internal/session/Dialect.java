@@ -14,9 +14,9 @@ import java.util.Locale;
 /** The differences between the databases. */
 public enum Dialect {
     /**
-     * The start of the server names it: a promoted standby has another one, and so has a server with a restored disk. But the
-     * crash of one backend keeps it, and loses the last asynchronous commits. So this also has its own transaction committed
-     * synchronously.
+     * The start time is the incarnation: it differs on a promoted standby, and on a server with a restored disk. But the crash of
+     * one backend keeps the start time, and loses the last asynchronous commits. So the expression also makes its transaction
+     * commit synchronously.
      */
     POSTGRES(
             "postgresql",
@@ -111,7 +111,10 @@ public enum Dialect {
         }
     },
 
-    /** Only in memory: there an ordinary table is as good as the name of a server, since both are gone together. */
+    /**
+     * HSQLDB is supported in memory only. There an ordinary table can hold the incarnation, because the table ends with the
+     * server.
+     */
     HSQLDB("hsqldb", "HSQL Database Engine", "(select here from highlander_here)") {
         @Override
         List<String> atEachConnection() {
@@ -124,7 +127,7 @@ public enum Dialect {
 
     static final String READ_ONLY = "READ_ONLY";
     static final String REPLICA = "REPLICA";
-    /** It has a source, but may be the active one of two servers that replicate each other. */
+    /** The server has a source, but may be the active one of two servers that replicate each other. */
     static final String REPLICA_OR_SOURCE = "REPLICA_OR_SOURCE";
 
     private final String database;
@@ -132,8 +135,11 @@ public enum Dialect {
     private final String incarnation;
 
     /**
-     * {@code database} is its name in JDBC URLs, {@code product} the one that its driver gives it, and {@code incarnation} an
-     * expression that names the present one of its server.
+     * Describes a database.
+     *
+     * @param database its name in JDBC URLs
+     * @param product the name that its driver reports
+     * @param incarnation an SQL expression for the present incarnation of the server
      */
     Dialect(String database, String product, String incarnation) {
         this.database = database;
@@ -150,8 +156,8 @@ public enum Dialect {
     }
 
     /**
-     * A query for a number that is 0 where the server neither replicates nor is replicated; empty where the name of a server
-     * never comes back.
+     * Returns a query whose result is 0 if the server takes no part in replication. The query is empty for databases whose
+     * incarnations never come back.
      */
     String replication() {
         return "";
@@ -178,7 +184,7 @@ public enum Dialect {
         };
     }
 
-    /** For limits in whole seconds, where 0 would mean none. */
+    /** Rounds a limit down to whole seconds, but never to 0, which would mean no limit. */
     static int seconds(long millis) {
         return (int) Math.max(1, millis / 1000);
     }
@@ -212,7 +218,7 @@ public enum Dialect {
     /**
      * The dialect of the server behind a connection. A proxy may greet as MySQL whatever is behind it, so the server is asked.
      *
-     * @throws RefusedException if Highlander does not know it
+     * @throws RefusedException if Highlander does not know the database
      */
     static Dialect of(Connection connection) throws SQLException, RefusedException {
         String product = connection.getMetaData().getDatabaseProductName();
@@ -231,7 +237,7 @@ public enum Dialect {
         throw new RefusedException(Problems.unknownDatabase(product, names()));
     }
 
-    /** Finds a dialect by the name that {@link #database} gives, or by another common one. */
+    /** Finds a dialect by its name in JDBC URLs. It also accepts {@code postgres}. */
     public static Dialect named(String name) {
         String plain = name.toLowerCase(Locale.ROOT).replaceAll("[ _-]", "");
         for (Dialect each : values()) {
@@ -247,7 +253,7 @@ public enum Dialect {
         return Arrays.stream(values()).map(Dialect::database).toList();
     }
 
-    /** The tables, each statement without its semicolon. {@code longestLease} is in milliseconds. */
+    /** Returns the statements that create the tables, each without its semicolon. {@code longestLease} is in milliseconds. */
     public final List<String> schema(long longestLease) {
         String text = this == ORACLE ? "varchar2" : "varchar";
         String number = this == ORACLE ? "number(19)" : "bigint";

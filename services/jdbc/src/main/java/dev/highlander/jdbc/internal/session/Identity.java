@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node that talks to the tables, and its settings.
  *
- * @param owner stands for the node among those of its process
- * @param notReplicated whether somebody has promised that
+ * @param owner tells this node from other nodes of the same process
+ * @param notReplicated whether the user has promised that the server has no replicas and is not a replica
  * @param schema the schema of the tables, or null where the connection decides
  */
 public record Identity(

@@ -40,13 +40,13 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link TableProtocol}. One thread brings it events and carries out its actions. Another one tells claimants,
- * and each connection has its own.
+ * Runs a {@link TableProtocol}. The work thread brings it events and carries out its actions. A second thread calls claimants and
+ * listeners, and each connection has a thread too.
  */
 public final class JdbcSession {
     private static final System.Logger LOG = System.getLogger("dev.highlander.jdbc");
 
-    // For those who use the locks.
+    // Used by JdbcLocks.
     public final Conditions conditions = new Conditions(Condition.connecting());
     public final Listeners<Check> checks = new Listeners<>();
     public final MessageBoard messages = new MessageBoard(text -> on(new Event.Say(text)));
@@ -61,7 +61,7 @@ public final class JdbcSession {
     private final Agenda work;
     private final Agenda telling;
     private final Claimants claimants;
-    /** Take the replies to questions, by the numbers of these. */
+    /** The receiver of the reply to each open question, by the question's number. */
     private final Map<Long, Consumer<Reply>> questions = new HashMap<>();
 
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -75,9 +75,9 @@ public final class JdbcSession {
     private volatile long longestLease;
 
     private @Nullable Problem firstWait;
-    /** The latest problem, until a heartbeat is confirmed while no other request fails. */
+    /** The latest problem. It is cleared by a confirmed heartbeat, unless another kind of request still fails. */
     private @Nullable Problem problem;
-    /** A problem that needs a person although keys are taken. */
+    /** A problem that an operator should fix, although this node still takes keys. */
     private @Nullable Problem warning;
 
     private boolean hasReplied;
@@ -101,7 +101,7 @@ public final class JdbcSession {
         on(new Event.Tick());
     }
 
-    // From any thread.
+    // Called from any thread.
 
     public Claim claim(Key key, String id, Claimant claimant) {
         return claimants.claim(key, claimant, claim -> handle(new Event.Claim(claim, id, key.toString())));
@@ -135,7 +135,10 @@ public final class JdbcSession {
         answer.completeExceptionally(new IllegalStateException(why));
     }
 
-    /** Withdraws every claim. The node leaves when its last hold is released. Waits for that, unless a claimant calls this. */
+    /**
+     * Withdraws every claim. The node leaves when its last hold is released. This method waits until then, unless a claimant
+     * calls it.
+     */
     public void close() {
         CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
         claimants.close(() -> handle(new Event.Close()), unreleased::complete);
@@ -152,7 +155,7 @@ public final class JdbcSession {
         work.execute(() -> handle(event));
     }
 
-    // On the thread that works.
+    // Called on the work thread.
 
     private void handle(Event event) {
         if (ended) {

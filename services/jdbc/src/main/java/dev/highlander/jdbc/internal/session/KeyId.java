@@ -7,13 +7,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** The name of a key in the table. Databases compare texts by rules of their own, but not hexadecimal digits. */
+/** Computes the id of a key in the tables. Ids are hexadecimal, because each database compares other texts by its own rules. */
 public final class KeyId {
     private static final Key TEXTS = Key.of("highlander messages");
 
     private KeyId() {}
 
-    /** Stands for the namespace in the tables of messages and notes. */
+    /** Returns the id of a namespace in the tables of messages and notes. */
     public static String of(Namespace namespace) {
         return of(TEXTS, namespace);
     }

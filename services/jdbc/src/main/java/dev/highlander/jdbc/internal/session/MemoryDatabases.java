@@ -5,11 +5,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The nodes of this process on databases in its memory. Where nobody else can reach such a database, these are all the nodes
- * that there are, and the first one needs no wait.
+ * Tracks the nodes of this process that use a database in its memory. If no other process can reach such a database, there are no
+ * other nodes, and the first node need not wait.
  */
 final class MemoryDatabases {
-    /** For each node the incarnations that it has used, with their URLs. */
+    /** The incarnations that each node has used, with their URLs. */
     private static final Map<Object, Set<String>> USED = new ConcurrentHashMap<>();
 
     private MemoryDatabases() {}
@@ -32,7 +32,7 @@ final class MemoryDatabases {
         USED.remove(node);
     }
 
-    /** Both databases can be served to other processes, by threads of this one. */
+    /** Whether threads of this process serve H2 or HSQLDB to other processes. */
     private static boolean isServed() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)

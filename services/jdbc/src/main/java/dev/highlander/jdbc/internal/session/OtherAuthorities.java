@@ -47,14 +47,14 @@ final class OtherAuthorities {
         findSchemas();
     }
 
-    /** A node that names its schema is apart on purpose. */
+    /** A node that names its schema has its own tables on purpose, so it checks no other schema. */
     private void findSchemas() throws SQLException {
         if (identity.schema() == null && statements.dialect().hasSchemas()) {
             schemas = statements.schemasWithTables();
         }
     }
 
-    /** Returns those of the keys that are visibly held elsewhere. */
+    /** Returns the keys that are visibly held elsewhere. */
     Set<String> held(Set<String> keys, String ownRun) throws SQLException {
         Map<String, Problem> held = new TreeMap<>();
         findSchemas();
@@ -63,7 +63,8 @@ final class OtherAuthorities {
                 try {
                     findInSchema(schema, keys, ownRun, held);
                 } catch (SQLException e) {
-                    if (Errors.meaningOf(e) != Errors.Meaning.LOCKED) { // a lock over there must not stop this node
+                    if (Errors.meaningOf(e)
+                            != Errors.Meaning.LOCKED) { // a lock in another schema must not stop this node
                         throw e;
                     }
                 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What can stand in the way of a node, and what to do about it. */
+/** The problems of a node on tables, each with its remedy. */
 public final class Problems {
     /** These problems pass by themselves. After any other one, the node counts as refused. */
     private static final Set<String> TEMPORARY = Set.of(
@@ -192,12 +192,12 @@ public final class Problems {
                         + "\") returns" + (schema == null ? "." : ", in the schema " + schema + "."));
     }
 
-    /** A program that only looks does not try again. */
+    /** Removes the promise of a retry, which a program that is not a node does not keep. */
     public static Problem ofVisitor(Problem problem) {
         return new Problem(problem.code(), problem.what(), problem.remedy().replace(RETRIES, ""));
     }
 
-    /** For somebody who only looks. {@code schemas} are those that have the tables. */
+    /** The problem of a program that is not a node. {@code schemas} are the schemas that have the tables. */
     public static Problem unreadable(SQLException e, String where, Set<String> schemas) {
         return new Problem(
                 "TABLES_UNREADABLE",

@@ -68,7 +68,7 @@ public final class Statements {
         return statements.in(stored);
     }
 
-    /** The reply limit is kept by whoever closes the connection. This one ends the thread if that fails. */
+    /** The session enforces the reply limit by closing the connection. This longer timeout frees the thread if closing fails. */
     private static void limitSilence(Connection connection, Lease lease) throws SQLException {
         long limit = 2 * Math.max(lease.replyLimit(), 10_000 * MILLI);
         try {
@@ -78,7 +78,7 @@ public final class Statements {
         }
     }
 
-    /** Well below the reply limit, so that the server gives up first and the connection stays. */
+    /** The wait for a lock is well below the reply limit, so that the server gives up first and the connection stays. */
     private long lockWaitMillis() {
         return lease.margin() / MILLI;
     }
@@ -87,7 +87,7 @@ public final class Statements {
         return dialect;
     }
 
-    /** The same for the tables of a schema, named as the catalog has it. */
+    /** Returns statements for the tables of {@code schema}, which is spelled as in the catalog. */
     Statements in(String schema) throws SQLException {
         String quote = connection.getMetaData().getIdentifierQuoteString();
         return new Statements(connection, dialect, lease, quote + schema.replace(quote, quote + quote) + quote + ".");
@@ -150,7 +150,7 @@ public final class Statements {
         });
     }
 
-    /** The rows by their first column. */
+    /** Returns the rows by their first column. */
     public <T> Map<String, T> queryMap(Sql sql, RowReader<T> value) throws SQLException {
         Map<String, T> rows = new TreeMap<>();
         query(sql, row -> Map.entry(row.getString(1), value.read(row)))
@@ -158,7 +158,7 @@ public final class Statements {
         return rows;
     }
 
-    /** Has no rows if this user may not run the query, or this server does not know a name in it. */
+    /** Returns no rows if this user may not run the query, or this server does not know a name in it. */
     <T> List<T> tryToQuery(Sql sql, RowReader<T> reader) throws SQLException {
         try {
             return query(sql, reader);
@@ -173,7 +173,7 @@ public final class Statements {
     /** Executes a statement that may be refused, or that another node may have executed already. */
     void tryToExecute(String statement) throws SQLException {
         try {
-            boolean unused = execute(Sql.of(statement), executed -> true);
+            execute(Sql.of(statement), executed -> true);
         } catch (SQLException e) {
             if (!Errors.isRefused(e) && !Errors.isDuplicate(e)) {
                 throw e;
@@ -193,7 +193,7 @@ public final class Statements {
                     statement.setString(i + 1, sql.values().get(i).toString());
                 }
             }
-            if (dialect == Dialect.ORACLE) { // it has no limit for a session
+            if (dialect == Dialect.ORACLE) { // Oracle has no lock timeout for a session
                 statement.setQueryTimeout(Dialect.seconds(lease.replyLimit() / MILLI));
             }
             statement.execute();

@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One connection and the thread that talks on it. Any error but a lock timeout ends both; then the next link is needed. */
+/**
+ * One connection and the thread that talks on it. Any error except a lock timeout ends both, and the session then opens a new
+ * link.
+ */
 final class TableLink {
     private final Time time;
     private final LogIns logIns;
@@ -30,7 +33,7 @@ final class TableLink {
     /** The result of a request. */
     sealed interface Result {}
 
-    /** The database has replied. {@code warning} needs a person all the same. */
+    /** The database has replied. A {@code warning} is a problem that an operator should fix nevertheless. */
     record Done(Reply reply, Dialect dialect, @Nullable Problem warning) implements Result {}
 
     record Failed(Problem problem) implements Result {}
@@ -55,7 +58,7 @@ final class TableLink {
         jobs.add(new Job(request, result));
     }
 
-    /** Closes the connection whatever it does at the moment, and returns at once. */
+    /** Closes the connection even if it is busy, and returns at once. */
     void abort() {
         if (!over.getAndSet(true)) {
             connection.cancel(false);
@@ -69,7 +72,7 @@ final class TableLink {
             for (Job job = jobs.take(); !isOver(); job = jobs.take()) {
                 Result result = execute(job.request);
                 if (isOver()) {
-                    return; // the request was given up, and its error says no more than that
+                    return; // the request was given up, so its error only reports the abort
                 }
                 if (result instanceof Failed failed && (tables == null || !Problems.isLocked(failed.problem))) {
                     abort();

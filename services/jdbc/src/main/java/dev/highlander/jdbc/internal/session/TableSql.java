@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * The statements. Each judges by the table as it is, whatever its sender believes.
+ * The SQL of the protocol. Each statement checks its conditions against the table, whatever its sender believes.
  *
- * <p>A statement about many keys is one statement, not a batch of JDBC. A batch needs a transaction, whose row locks would
- * stay if the commit were lost (rule 9).
+ * <p>A statement about many keys is one statement, not a batch of JDBC. A batch needs a transaction, whose row locks would stay
+ * if the commit were lost (rule 9).
  */
 public final class TableSql {
     static final String ENTER =
@@ -21,7 +21,7 @@ public final class TableSql {
 
     public static final String POLL = "select run_id, beat, freed, lease_ms from highlander_node";
 
-    /** The same, with the number of texts. */
+    /** {@link #POLL} with the number of texts as a fifth column. */
     static final String POLL_WITH_TEXTS =
             "select run_id, beat, freed, lease_ms, (select count(*) from highlander_message"
                     + " where namespace_id = ?) from highlander_node";
@@ -39,7 +39,7 @@ public final class TableSql {
 
     static final String REMOVE = "delete from highlander_note where namespace_id = ? and note_id = ?";
 
-    /** Rule 6: only while the beat still stands where it was seen. */
+    /** Rule 6: deletes a run only if its beat has not moved since it was read. */
     static final String FENCE = "delete from highlander_node where run_id = ? and beat = ?";
 
     static final String LEAVE = "delete from highlander_node where run_id = ?";
@@ -55,7 +55,7 @@ public final class TableSql {
     public static final String DIRECTORY = "select k.key_id, k.name, k.token, n.name, n.run_id, n.lease_ms"
             + " from highlander_key k join highlander_node n on n.run_id = k.holder order by k.name";
 
-    /** These change no row. They fail if this user can't create, take or free a key. */
+    /** These statements change no row. They fail if this user can't create, take or free a key. */
     static final List<String> PROBES = List.of(
             "insert into highlander_key (key_id, holder, token, name)"
                     + " select run_id, run_id, beat, name from highlander_node where 1 = 0",
@@ -164,7 +164,7 @@ public final class TableSql {
                 "key_id in (" + String.join(", ", Collections.nCopies(keys.size(), "?")) + ")", List.copyOf(keys));
     }
 
-    /** The numbers are part of the text: SQL Server takes 2100 parameters at most, and H2 can't tell their type here. */
+    /** Writes the numbers into the SQL text: SQL Server takes 2100 parameters at most, and H2 can't tell their type here. */
     private static <T> Sql byKey(Map<String, T> keys, ToLongFunction<T> number) {
         StringBuilder text = new StringBuilder("case key_id");
         keys.values().forEach(each -> text.append(" when ? then ").append(number.applyAsLong(each)));

@@ -31,9 +31,9 @@ public final class Tables {
     private final TableSql sql;
     private final Admission admission;
     private final OtherAuthorities others;
-    /** Stands for the namespace in the tables of texts and notes. */
+    /** The id of the namespace in the tables of messages and notes. */
     private final String namespace;
-    /** Whether this user may read a table that keys do not depend on, by its name. */
+    /** Whether this user may read the table of messages and that of notes, by table name. Keys depend on neither. */
     private final Map<String, Boolean> readable = new HashMap<>();
 
     /** A row of {@link TableSql#read}. {@code run} is null unless the holder has a row. */
@@ -58,7 +58,7 @@ public final class Tables {
         return statements.dialect();
     }
 
-    /** The most important problem that needs a person although requests succeed. */
+    /** Returns the most important problem that an operator should fix, although requests succeed. */
     Optional<Problem> warning() {
         return others.warning()
                 .or(admission::warning)
@@ -171,7 +171,7 @@ public final class Tables {
         return known == null ? tryToRead(table) : known;
     }
 
-    /** The grant may have come. */
+    /** An operator may have granted the privilege meanwhile. */
     private void retryUnreadable() throws SQLException {
         for (Map.Entry<String, Boolean> table : Map.copyOf(readable).entrySet()) {
             if (!table.getValue()) {
@@ -193,7 +193,7 @@ public final class Tables {
 
     private Reply keep(Request.Keep keep) throws SQLException {
         if (keep.text().isEmpty()) {
-            long unused = statements.update(Sql.of(TableSql.REMOVE, namespace, keep.id()));
+            statements.update(Sql.of(TableSql.REMOVE, namespace, keep.id()));
         } else if (statements.update(Sql.of(TableSql.REPLACE, keep.text(), namespace, keep.id())) == 0) {
             return rows(Sql.of(TableSql.KEEP, namespace, keep.id(), keep.text()));
         }
@@ -211,13 +211,13 @@ public final class Tables {
         }
         if (!missing.isEmpty()) {
             missing.replaceAll((key, name) -> AsciiText.write(name, LONGEST_KEY));
-            long unused = statements.update(sql.create(missing));
+            statements.update(sql.create(missing));
             missing.keySet().forEach(key -> free.put(key, 0L));
         }
         return new Reply.Keys(free);
     }
 
-    /** The statement only says how many keys it took. Unless that is all or none, the table says which. */
+    /** The statement only returns how many keys it took. If it took some but not all, a second statement reads which ones. */
     private Reply take(Request.Take take) throws SQLException {
         Map<String, Tokens> keys = new TreeMap<>(take.keys());
         keys.keySet().removeAll(others.held(take.keys().keySet(), take.run()));
