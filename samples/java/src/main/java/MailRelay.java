@@ -1,14 +1,10 @@
 import dev.highlander.Highlander;
-import dev.highlander.Singleton;
 import dev.highlander.Term;
-import dev.highlander.lock.Locks;
-import dev.highlander.postgres.PostgresLocks;
 
 public class MailRelay {
-    public static void main(String[] args) {
-        try (Locks locks = PostgresLocks.connect(System.getenv("DATABASE_URL"))) {
-            Singleton relay = Highlander.with(locks).run("mail-relay", MailRelay::relay);
-            relay.closed().toCompletableFuture().join();
+    public static void main(String[] args) throws InterruptedException {
+        try (Highlander highlander = Highlander.connect(System.getenv("DATABASE_URL"))) {
+            highlander.run("mail-relay", MailRelay::relay).await();
         }
     }
 

@@ -29,7 +29,7 @@ class ChoosingGuideTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         AnyLocks.class.getName(),
-                        "files")
+                        "file:")
                 .redirectError(LogOfFailures.ofChild())
                 .start();
         try (BufferedReader output = relay.inputReader(UTF_8)) {

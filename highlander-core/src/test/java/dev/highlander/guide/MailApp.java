@@ -1,17 +1,14 @@
 package dev.highlander.guide;
 
 import dev.highlander.Highlander;
-import dev.highlander.lock.LocalLocks;
-import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
 import dev.highlander.supervisor.SupervisorSpec;
-import java.nio.file.Path;
 
 public class MailApp {
     public static void main(String[] args) throws InterruptedException {
-        try (Locks locks = LocalLocks.open(Path.of("locks")); // across machines: PostgresLocks.connect(url)
-                Supervisor app = children(Highlander.with(locks)).start()) {
+        try (Highlander highlander = Highlander.connect("file:"); // across machines: the URL of a database
+                Supervisor app = children(highlander).start()) {
             app.ended().toCompletableFuture().join();
         }
     }

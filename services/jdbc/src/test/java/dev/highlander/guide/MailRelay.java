@@ -1,21 +1,16 @@
 package dev.highlander.guide;
 
 import dev.highlander.Highlander;
-import dev.highlander.Singleton;
 import dev.highlander.Term;
-import dev.highlander.jdbc.JdbcLocks;
-import dev.highlander.lock.Locks;
+import dev.highlander.lock.LockSettings;
 
 public class MailRelay {
-    public static void main(String[] args) {
-        try (Locks locks = JdbcLocks.builder()
-                .url("jdbc:mariadb://db.example/app")
-                .user("app")
-                .password(System.getenv("DB_PASSWORD"))
-                .connect()) {
-            Highlander highlander = Highlander.with(locks);
-            Singleton relay = highlander.start(highlander.task("mail-relay", MailRelay::relay));
-            relay.closed().toCompletableFuture().join();
+    public static void main(String[] args) throws InterruptedException {
+        LockSettings database = LockSettings.of("jdbc:mariadb://db.example/app")
+                .set("user", "app")
+                .set("password", System.getenv("DB_PASSWORD"));
+        try (Highlander highlander = Highlander.connect(database)) {
+            highlander.run("mail-relay", MailRelay::relay).await();
         }
     }
 

@@ -15,7 +15,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 public class DailyTotals {
     /** The argument is a URL such as jdbc:postgresql://db.example/app?user=app */
-    public static void main(String[] args) {
+    public static void main(String[] args) throws InterruptedException {
         PGSimpleDataSource database = new PGSimpleDataSource();
         database.setUrl(args[0]);
         database.setConnectTimeout(2); // a task has 3 s to end after its key is lost
@@ -26,9 +26,7 @@ public class DailyTotals {
                     .start(highlander
                             .task("daily-totals", term -> runOnce(TermDataSource.of(database), today))
                             .restart(Restart.ON_FAILURE))
-                    .closed()
-                    .toCompletableFuture()
-                    .join();
+                    .await();
         }
     }
 

@@ -1,21 +1,15 @@
 package dev.highlander.guide;
 
 import dev.highlander.Highlander;
-import dev.highlander.lock.Locks;
-import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 
 public class ImportTree {
-    public static void main(String[] args) {
-        try (Locks locks = PostgresLocks.connect(System.getenv("DATABASE_URL"))) {
-            Highlander.with(locks)
-                    .start(imports())
-                    .closed()
-                    .toCompletableFuture()
-                    .join();
+    public static void main(String[] args) throws InterruptedException {
+        try (Highlander highlander = Highlander.connect(System.getenv("DATABASE_URL"))) {
+            highlander.start(imports()).await();
         }
     }
 

@@ -27,7 +27,7 @@ public class OutboxRelay {
     }
 
     /** The argument is a URL such as jdbc:postgresql://db.example/app?user=app */
-    public static void main(String[] args) {
+    public static void main(String[] args) throws InterruptedException {
         PGSimpleDataSource database = new PGSimpleDataSource();
         database.setUrl(args[0]);
         database.setConnectTimeout(2); // a task has 3 s to end after its key is lost
@@ -37,8 +37,7 @@ public class OutboxRelay {
                 TermDataSource.of(database), // aborts the task's connection when the key is lost
                 (id, message) -> System.out.println(id + " " + message));
         try (Locks locks = PostgresLocks.builder().dataSource(database).connect()) {
-            Highlander highlander = Highlander.with(locks);
-            highlander.run("outbox", relay::run).closed().toCompletableFuture().join();
+            Highlander.with(locks).run("outbox", relay::run).await();
         }
     }
 

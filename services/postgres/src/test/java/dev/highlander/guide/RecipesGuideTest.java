@@ -6,18 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
-import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Loss;
-import dev.highlander.lock.Node;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.HighlanderTest;
 import dev.highlander.testkit.ManualTime;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -71,11 +67,7 @@ class RecipesGuideTest {
         assertThat(blocks("java"))
                 .filteredOn(program -> !program.contains("org.springframework"))
                 .containsExactly(
-                        program("OutboxRelay"),
-                        program("Whereabouts"),
-                        program("Prices"),
-                        program("DailyTotals"),
-                        program("ImportTree"));
+                        program("OutboxRelay"), program("Whereabouts"), program("DailyTotals"), program("ImportTree"));
     }
 
     @Test
@@ -133,25 +125,11 @@ class RecipesGuideTest {
     }
 
     @Test
-    void any_node_can_ask_the_holder(@TempDir Path directory) throws Exception {
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.take());
-        String name = address.getAddress().getHostAddress() + ":" + address.getPort();
-        LocalLocks.Builder locks = LocalLocks.builder().directory(directory);
-        try (Locks holder = locks.node(Node.named(name)).open();
-                Locks other = locks.node(Node.named("other")).open();
-                Singleton prices = Highlander.with(holder).start(Prices.server(address))) {
-            assertThat(prices.awaitRunning(Duration.ofMinutes(2))).isTrue();
-            assertThat(Whereabouts.runsHere("prices")).isTrue();
-
-            assertThat(Prices.ask(other)).isEqualTo("42");
-        }
-    }
-
-    @Test
     void the_tasks_of_a_tree_run_together(@TempDir Path directory) throws Exception {
         try (Locks locks = LocalLocks.open(directory);
                 Singleton imports = Highlander.with(locks).start(ImportTree.imports())) {
             assertThat(imports.awaitRunning(Duration.ofMinutes(2))).isTrue();
+            assertThat(Whereabouts.runsHere("imports")).isTrue();
         }
     }
 
