@@ -154,6 +154,18 @@ class LauncherTest {
     }
 
     @Test
+    void a_module_without_sources_hides_no_change_from_the_demo() throws Exception {
+        Files.createDirectory(checkout.resolve("highlander-bom"));
+        launch("demo");
+        age(checkout);
+
+        Files.writeString(checkout.resolve("proof/demo/src/main/java/New.java"), "");
+        launch("demo");
+
+        assertThat(builds()).hasSize(2);
+    }
+
+    @Test
     void demo_is_its_own_program() throws Exception {
         Ended ended = launch("demo", "--fast");
 
