@@ -9,6 +9,7 @@ import dev.highlander.cli.report.StatusSource;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.lock.Key;
+import dev.highlander.spi.LockService.Visit;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,8 @@ final class WhereCommand extends PlaceCommand {
             return none("no node holds the key " + PrintableText.of(wanted.toString()) + " in the namespace "
                     + where.namespace().name());
         }
-        Optional<Location> location = place.talk((nodes, notes, patience) -> Requester.locate(nodes, wanted, patience));
+        Visit<Optional<Location>> locate = (nodes, notes, patience) -> Requester.locate(nodes, wanted, patience);
+        Optional<Location> location = onlyAddress ? place.talk(locate) : place.talkOr(Optional.empty(), locate);
         Optional<String> address = location.flatMap(Location::address).map(URI::toString);
         if (!onlyAddress) {
             List<StatusSource.Row> rows = List.of(completed(holder.get(), location, address));

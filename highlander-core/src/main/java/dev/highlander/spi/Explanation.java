@@ -160,7 +160,11 @@ public class Explanation {
 
     /** The conditions of the guarantee, a sentence each. */
     public List<String> assumptions() {
-        return List.of(COMMAND_DIES);
+        return guarantee.lease().isEmpty()
+                ? List.of(COMMAND_DIES)
+                : List.of(
+                        "Clock rates within 10 % of each other.",
+                        "No pause that the machine's own clocks do not see.", COMMAND_DIES);
     }
 
     /** Says why another node might not start within {@code limit}, and what to change. Empty if one does. */

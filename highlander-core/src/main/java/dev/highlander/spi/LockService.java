@@ -18,7 +18,8 @@ import java.util.Optional;
  * secrets: "Postgres at db.example", for example.
  *
  * <p>It serves nodes by {@link #open}, and <em>visitors</em> by {@link #keyDirectory}, {@link #notes} and {@link #visit}. A visitor is
- * a program that claims nothing, such as {@code highlander status}. By default, a visitor connects as a node for a moment. Its
+ * a program that claims nothing, such as {@code highlander status}. By default, a visitor connects as a node with the
+ * default lease for a moment, so override these methods if a node leaves traces or must have the lease of the others. Its
  * calls block, and throw {@link LocksUnavailableException} if the lock service can't be asked.
  */
 public interface LockService {

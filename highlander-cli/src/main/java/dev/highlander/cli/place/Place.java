@@ -119,6 +119,17 @@ public final class Place implements StatusSource {
         return ask(() -> service.visit(visit));
     }
 
+    /** Does the same, but returns {@code otherwise} if the lock service carries no messages. */
+    public <T> T talkOr(T otherwise, Visit<T> visit) {
+        return ask(() -> {
+            try {
+                return service.visit(visit);
+            } catch (UnsupportedOperationException e) {
+                return otherwise;
+            }
+        });
+    }
+
     @Override
     public List<Row> read() {
         return rows(ask(() -> directory().read()));
