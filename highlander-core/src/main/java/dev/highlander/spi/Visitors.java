@@ -69,7 +69,7 @@ public final class Visitors {
         return locks.messages()
                 .orElseThrow(
                         () -> new UnsupportedOperationException(
-                                "This lock service carries no messages, so other nodes can't be asked. Ask on the node itself."));
+                                "This lock service carries no messages, so other nodes can't be asked. Stop or start the node instead, or use another lock service."));
     }
 
     /**

@@ -6,8 +6,9 @@
  *
  * <ul>
  *   <li>a {@link dev.highlander.spi.LockServiceProvider}, which turns a URL into a {@link dev.highlander.spi.LockService};
- *   <li>a class that implements {@link dev.highlander.lock.Locks}. It uses {@link dev.highlander.lock.LookAlikes} for claims, {@link
- *       dev.highlander.spi.Conditions} for its condition, and {@link dev.highlander.spi.Closing} for its close;
+ *   <li>a class that implements {@link dev.highlander.lock.Locks}. It locks the {@linkplain dev.highlander.lock.Key#normal() normal
+ *       form} of each key, and uses {@link dev.highlander.spi.Conditions} for its condition and {@link dev.highlander.spi.Closing}
+ *       for its close;
  *   <li>a protocol, which decides without threads, I/O and clocks when a key is held, startable and lost;
  *   <li>a thread that talks to the server. Before each request it takes {@link dev.highlander.spi.Sent#now}, from which trust
  *       counts. It tells claimants through {@link dev.highlander.spi.Claimants}.
