@@ -51,6 +51,7 @@
         <module>sample-tests/spring-boot-4</module>
         <module>sample-tests/spring-boot-3</module>
         <module>sample-tests/cdi</module>
+        <module>sample-tests/lock-service</module>
         <module>compatibility</module>
       </modules>
     </profile>

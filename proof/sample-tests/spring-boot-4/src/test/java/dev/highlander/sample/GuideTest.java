@@ -68,7 +68,7 @@ class GuideTest {
     @Test
     void the_poms_name_this_version_of_highlander_and_of_boot() throws IOException {
         String version = blocks("../../../pom.xml", "<version>(.*?)</version>").get(0);
-        for (String sample : List.of("cdi", "java", "micronaut", "quarkus", "spring-boot")) {
+        for (String sample : List.of("cdi", "java", "lock-service", "micronaut", "quarkus", "spring-boot")) {
             assertThat(blocks(
                             "../../../samples/" + sample + "/pom.xml",
                             "<highlander.version>(.*?)</highlander.version>"))

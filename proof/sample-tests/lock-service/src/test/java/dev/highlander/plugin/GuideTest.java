@@ -1,0 +1,68 @@
+package dev.highlander.plugin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.example.folder.FolderProvider;
+import dev.highlander.lock.Bounds.Mishap;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.Explanation;
+import dev.highlander.spi.LockServiceProvider.Context;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The guide shows the sample as it is, and the sample uses only packages that an outsider may use. */
+class GuideTest {
+    private static final Path PAGE = Path.of("../../../docs/lock-services.md");
+    private static final Path SOURCES = Path.of("../../../samples/lock-service/src");
+
+    @Test
+    void each_program_is_an_excerpt_of_the_sample() throws IOException {
+        String sample = withoutIndentation(sample());
+        List<String> shown = Pattern.compile("(?s)```(?:java|text)\n(.*?)```")
+                .matcher(Files.readString(PAGE))
+                .results()
+                .map(block -> withoutIndentation(block.group(1)))
+                .toList();
+
+        assertThat(shown).hasSize(5).allSatisfy(excerpt -> assertThat(sample).contains(excerpt));
+    }
+
+    @Test
+    void its_time_of_a_takeover_is_that_of_the_guarantee() throws IOException {
+        Duration takeover = new FolderProvider()
+                .configure(LockSettings.of("folder:" + SOURCES.toAbsolutePath()), Context.PLAIN)
+                .guarantee(Lease.DEFAULT)
+                .bounds()
+                .takeoverAfter(Mishap.CRASH)
+                .orElseThrow();
+
+        assertThat(PAGE).content().contains("after a crash takes " + Explanation.atMost(takeover));
+    }
+
+    @Test
+    void the_sample_uses_no_internal_package() throws IOException {
+        assertThat(sample()).contains("dev.highlander.spi").doesNotContain(".internal.");
+    }
+
+    private static String sample() throws IOException {
+        StringBuilder all = new StringBuilder();
+        try (Stream<Path> files = Files.walk(SOURCES)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                all.append(Files.readString(file));
+            }
+        }
+        return all.toString();
+    }
+
+    private static String withoutIndentation(String text) {
+        return text.lines().map(String::strip).collect(Collectors.joining("\n"));
+    }
+}
