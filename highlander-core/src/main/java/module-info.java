@@ -1,6 +1,6 @@
-/** Run exactly one of anything across a cluster, supervised, and started elsewhere when its node dies. */
+/** Runs a child on one node at a time, supervises it, and starts it elsewhere when its node dies. */
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings("module") // those that depend on this one are not there when it is compiled
+@SuppressWarnings("module") // the modules in a qualified export do not exist yet when this one is compiled
 module dev.highlander.core {
     requires static transitive org.jspecify;
 

@@ -1,4 +1,4 @@
-/** What tests are made of: the contract of lock services, fake locks, a clock that is turned by hand, and for JUnit all three. */
+/** Tools for tests: the contract of lock services, fake locks, a manual clock, and a JUnit extension. */
 @org.jspecify.annotations.NullMarked
 module dev.highlander.testkit {
     requires transitive dev.highlander.core;

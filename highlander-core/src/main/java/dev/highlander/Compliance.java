@@ -9,12 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of a request to drain a node or pause a key, or to end that. {@link Highlander#drain} and its neighbours
- * make one; the methods here are for a program that is no node itself.
+ * The result of {@link Highlander#drain}, {@link Highlander#pause(String)}, or a request that ends one of them.
  *
- * @param nodes the nodes that obey. Nodes of earlier versions don't, and don't answer
- * @param busy those of them that had not stopped everything within a minute
- * @param lasting whether the lock service has told it to nodes that start later
+ * @param nodes the nodes that obey. Nodes of earlier versions neither obey nor answer
+ * @param busy the obeying nodes that had not stopped everything within a minute
+ * @param lasting whether the lock service stores the request for nodes that start later
  */
 public record Compliance(List<String> nodes, List<String> busy, boolean lasting) {
     public Compliance {
@@ -23,11 +22,12 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
     }
 
     /**
-     * Has the lock service remember a standstill, if it can, and tells it to all nodes. Blocks until those that answer run nothing any more.
+     * Drains a node or pauses a key, and stores that in the lock service if it can. Blocks until the nodes that answer
+     * run nothing.
      *
-     * @param notes of the lock service, if it has any
+     * @param notes the notes of the lock service, if it has any
      * @param name the node or the key
-     * @param asker who asks, for people who wonder why nothing runs
+     * @param asker the name of the caller, for people who wonder why nothing runs
      * @param answers how long an answer may take
      * @throws IllegalStateException if the lock service can't be reached
      * @deprecated This was public for the command line only. Use {@link Highlander#drain} or {@link Highlander#pause(String)}.
@@ -40,7 +40,7 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
     }
 
     /**
-     * Ends a standstill. The rest is as with {@link #begin}.
+     * Ends a standstill. The parameters are those of {@link #begin}.
      *
      * @deprecated This was public for the command line only. Use {@link Highlander#undrain} or {@link Highlander#resume(String)}.
      */

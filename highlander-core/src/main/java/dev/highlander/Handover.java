@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of a request to hand a singleton over. {@link Highlander#stepDown(Key)} and {@link Highlander#move(Key,
- * String)} make one; the methods here are for a program that is no node itself.
+ * The result of {@link Highlander#stepDown(Key)} or {@link Highlander#move(Key, String)}.
  *
- * @param outcome whether it was done
- * @param node the node that leaves the key to others, or that has it after a move; empty unless that was done
- * @param answered the nodes that claim the key and answered. Nodes of earlier versions don't, and obey no request
+ * @param outcome whether the request was carried out
+ * @param node the node that steps down, or that has the key after a move; empty unless the outcome is {@code DONE}
+ * @param answered the nodes that claim the key and answered. Nodes of earlier versions neither obey nor answer
  */
 public record Handover(Outcome outcome, Optional<String> node, List<String> answered) {
     /** The ways in which a request can end. */
@@ -23,7 +22,7 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
         NOT_HELD,
         /** The wanted node does not answer, or does not wait for the key. */
         NOT_WAITING,
-        /** It was not done in time. The nodes may still be about to do it. */
+        /** The request timed out. The nodes may still carry it out. */
         LATE
     }
 
@@ -35,7 +34,7 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      * Asks the node that has {@code key} to stop its child, and to leave the key to others for a minute. Blocks until that node
      * answers, which is before the child has stopped.
      *
-     * @param asker who asks, for the log of that node
+     * @param asker the name of the caller, for the holder's log
      * @deprecated This was public for the command line only. Use {@link Highlander#stepDown(Key)}.
      */
     @Deprecated(since = "0.3.0")
@@ -45,10 +44,10 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
     }
 
     /**
-     * Asks all nodes but {@code to} to leave {@code key} to that one. Blocks until it has the key. Does nothing unless it waits for
-     * the key.
+     * Asks all nodes but {@code to} to leave {@code key} to that node. Blocks until it has the key. Does nothing unless
+     * it is a standby.
      *
-     * @param asker who asks, for the logs of the others
+     * @param asker the name of the caller, for the logs of the nodes
      * @deprecated This was public for the command line only. Use {@link Highlander#move(Key, String)}.
      */
     @Deprecated(since = "0.3.0")

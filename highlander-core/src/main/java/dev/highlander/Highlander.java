@@ -57,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Immutable and safe for use by many threads; make one for each lock service. Methods that change a setting, such as {@link
- * #backoff}, return a copy that has it.
+ * <p>Immutable and safe for use by many threads; make one for each lock service. Methods that change a setting, such as
+ * {@link #backoff}, return a changed copy.
  */
 public final class Highlander implements AutoCloseable {
     /** The shortest lease for which {@link WhenStuck#HALT} is accepted: halting a JVM can itself take seconds. */
@@ -75,7 +75,7 @@ public final class Highlander implements AutoCloseable {
     private final Settings settings;
     private final NodeRuntime control;
 
-    /** What there is to set; written to only by {@link #with(Consumer)}, before others see it. */
+    /** All settings. Only {@link #with(Consumer)} writes to them, before other threads see them. */
     private static final class Settings implements Cloneable {
         WhenStuck whenStuck = WhenStuck.REPORT;
         Backoff backoff = Backoff.DEFAULT;
@@ -146,14 +146,17 @@ public final class Highlander implements AutoCloseable {
         return new Highlander(locks, changed, control);
     }
 
-    /** What to do about a child that ignores its kill while its key is lost. */
+    /** Sets what happens to a child that ignores its kill while its key is lost. */
     @CheckReturnValue
     public Highlander whenStuck(WhenStuck what) {
         Objects.requireNonNull(what, "what");
         return with(changed -> changed.whenStuck = what);
     }
 
-    /** The waits between restarts of what {@link #start} runs; {@link Backoff#DEFAULT} unless given. */
+    /**
+     * Sets the waits between the restarts of a {@linkplain #start started} child. The default is
+     * {@link Backoff#DEFAULT}.
+     */
     @CheckReturnValue
     public Highlander backoff(Backoff waits) {
         Objects.requireNonNull(waits, "waits");
@@ -161,12 +164,14 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Restarts a child that ends here, at once and under the same term, up to {@code most} times within {@code window}: the
-     * key is kept, the token stays the same, and nobody else is told. Without this, the first end gives the key up. Only
-     * ends after which the child's spec wants a restart count, and losses, conflicts and outages never do. What comes of one
-     * restart too many is told at {@link #standAside}.
+     * Restarts a child at once on this node, up to {@code most} times within {@code window}. The node keeps the key and
+     * the token, and other nodes notice nothing. Without this setting, the node gives the key up when the child ends.
      *
-     * @throws IllegalArgumentException if {@code most} is negative, or {@code window} is not more than zero and at most a day
+     * <p>An end counts only if the child's spec asks for a restart. Losses, conflicts and outages never count.
+     * {@link #standAside} describes what follows one restart too many.
+     *
+     * @throws IllegalArgumentException if {@code most} is negative, or {@code window} is zero, negative or longer than
+     *     a day
      */
     @CheckReturnValue
     public Highlander restartInPlace(int most, Duration window) {
@@ -180,19 +185,20 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * For how long this node leaves a child to others when it keeps ending here: a minute unless given, zero for not at all.
+     * Sets how long this node leaves the key to others when its child keeps ending here. The default is a minute; zero
+     * turns this off.
      *
      * <p>These ends are too many:
      *
      * <ul>
-     *   <li>with {@link #restartInPlace}, one more than that allows
-     *   <li>otherwise of a {@linkplain #start(ChildSpec) started} child, the fourth in a row
-     *   <li>otherwise of a {@linkplain #wrap(ChildSpec) wrapped} child, the fourth within five seconds
+     *   <li>with {@link #restartInPlace}, one more than its limit
+     *   <li>otherwise, for a {@linkplain #start(ChildSpec) started} child, the fourth in a row
+     *   <li>otherwise, for a {@linkplain #wrap(ChildSpec) wrapped} child, the fourth within five seconds
      * </ul>
      *
      * <p>This node then gives the key up, with {@link Reason#CRASH_LOOP}, and does not claim it until the time is over.
      * The supervisor of a wrapped child is not told at first. It is told if the child keeps ending here again, unless
-     * that has run here meanwhile for as long as this node stood aside.
+     * the child has meanwhile run here for as long as this node stood aside.
      *
      * @throws IllegalArgumentException if {@code howLong} is negative or longer than a day
      */
@@ -206,7 +212,9 @@ public final class Highlander implements AutoCloseable {
         });
     }
 
-    /** One more listener, which is told all transitions of all singletons from their first on, wrapped ones included. */
+    /**
+     * Adds a listener. It gets every transition of every singleton that is opened afterwards, including wrapped ones.
+     */
     @CheckReturnValue
     public Highlander listener(SingletonListener listener) {
         Objects.requireNonNull(listener, "listener");
@@ -215,11 +223,12 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Tells other nodes at which address this one can be called, such as {@code http://10.0.0.5:8080}. {@link #locate} gives it to
-     * them while a child runs here. A child can {@linkplain Term#publish publish} another one for itself.
+     * Sets the address at which other nodes can call this node, such as {@code http://10.0.0.5:8080}. {@link #locate}
+     * gives it to them while a child runs here. A child can {@linkplain Term#publish publish} another one for itself.
      *
-     * @param where an absolute URI of at most 500 characters. All nodes of the lock service can read it, so it has no password
-     * @throws IllegalArgumentException if it is anything else
+     * @param where an absolute URI of at most 500 characters. All nodes of the lock service can read it, so it must not
+     *     contain a password
+     * @throws IllegalArgumentException if the address breaks these rules
      */
     @CheckReturnValue
     public Highlander address(URI where) {
@@ -228,8 +237,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Whether this node may run the child. If not, it never claims the key. It still locates the singleton and shows it. True unless
-     * given.
+     * Sets whether this node may run children. The default is true. A node that is no candidate never claims a key, but
+     * still locates and shows its singletons.
      */
     @CheckReturnValue
     public Highlander candidate(boolean mayRun) {
@@ -237,8 +246,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * The nodes that should run the child. The key goes to one of them if any wants it. After their own start, other nodes wait two
-     * seconds for one of these. What runs stays where it is.
+     * Names the nodes that should run the child. The key goes to one of them if any of them wants it. Other nodes wait
+     * two seconds after their own start, to give these a chance. A running child stays where it is.
      *
      * <p>Give the same names on all nodes. A node without a name of its own goes by the name of its machine.
      */
@@ -247,15 +256,17 @@ public final class Highlander implements AutoCloseable {
         return with(changed -> changed.placement = changed.placement.preferred(List.of(names)));
     }
 
-    /** The nodes that should run the child only if no other node can. The rest is as with {@link #preferredNodes}. */
+    /**
+     * Names the nodes that should run the child only if no other node can. The rules of {@link #preferredNodes} apply.
+     */
     @CheckReturnValue
     public Highlander avoidedNodes(String... names) {
         return with(changed -> changed.placement = changed.placement.avoided(List.of(names)));
     }
 
     /**
-     * Without the JVM shutdown hook that else closes, in an orderly way, what {@link #start} has opened, and its locks,
-     * also after what is in a supervisor; for a framework that has its own order of closing.
+     * Leaves out the JVM shutdown hook, for a framework that has its own order of closing. By default, the hook closes
+     * supervisors, then {@linkplain #start started} singletons, and then their locks.
      */
     @CheckReturnValue
     public Highlander withoutShutdownHook() {
@@ -266,22 +277,23 @@ public final class Highlander implements AutoCloseable {
         return with(changed -> changed.halt = how);
     }
 
-    /** With another source of numbers in [0, 1) for the jitter of restarts. */
+    /** Replaces the source of numbers in [0, 1) for the jitter of restarts. Tests use this. */
     Highlander random(DoubleSupplier numbers) {
         return with(changed -> changed.random = numbers);
     }
 
     /**
-     * The singleton under that key which is open in this JVM, started or wrapped, on whatever lock service: of several, the
-     * one whose child is here, else the one that was opened first. Closing one that is wrapped is the end of a child for its
-     * supervisor, which may restart it.
+     * Finds the singleton of {@code key} that is open in this JVM, started or wrapped, on any lock service. If there
+     * are several, returns the one whose child is here, or else the one that was opened first.
+     *
+     * <p>If you close a wrapped singleton, its supervisor sees a child that has ended, and may restart it.
      */
     public static Optional<Singleton> find(Key key) {
         Objects.requireNonNull(key, "key");
         return OpenSingletons.find(key);
     }
 
-    /** {@link #find(Key)} for the key of that text, which is the child's id unless one was given. */
+    /** Calls {@link #find(Key)} with the key of this text. A child's key is its id, unless another key was given. */
     public static Optional<Singleton> find(String key) {
         return find(Key.of(key));
     }
@@ -290,14 +302,13 @@ public final class Highlander implements AutoCloseable {
      * Looks for {@code key} among all nodes, and follows it from node to node until the locator is closed. Returns at once, before
      * anything is known.
      *
-     * <p>This node need not run or claim anything. A singleton that is open in this JVM has more to tell, and {@link #find} gives
-     * it.
+     * <p>This node need not run or claim anything. For a singleton that is open in this JVM, {@link #find} tells more.
      */
     public Locator locate(Key key) {
         return control.locations().locate(Objects.requireNonNull(key, "key"));
     }
 
-    /** {@link #locate(Key)} for the key of that text, which is the child's id unless one was given. */
+    /** Calls {@link #locate(Key)} with the key of this text. A child's key is its id, unless another key was given. */
     public Locator locate(String key) {
         return locate(Key.of(key));
     }
@@ -313,14 +324,16 @@ public final class Highlander implements AutoCloseable {
         return Requester.stepDown(messages(), key, asker(), PATIENCE);
     }
 
-    /** {@link #stepDown(Key)} for the key of that text, which is the child's id unless one was given. */
+    /**
+     * Calls {@link #stepDown(Key)} with the key of this text. A child's key is its id, unless another key was given.
+     */
     public Handover stepDown(String key) throws InterruptedException {
         return stepDown(Key.of(key));
     }
 
     /**
-     * Hands {@code key} over to {@code node}, which must be waiting for it: its holder stops the child, and all other nodes leave the key
-     * to that one. Waits until that node has the key, for at most a minute.
+     * Hands {@code key} over to {@code node}, which must be a standby. The holder stops its child, and all other nodes
+     * leave the key to the target. Waits until the target has the key, for at most a minute.
      *
      * @param node the name of a {@linkplain Locks#node() node}
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
@@ -331,17 +344,21 @@ public final class Highlander implements AutoCloseable {
         return Requester.move(messages(), key, node, asker(), PATIENCE);
     }
 
-    /** {@link #move(Key, String)} for the key of that text, which is the child's id unless one was given. */
+    /**
+     * Calls {@link #move(Key, String)} with the key of this text. A child's key is its id, unless another key was
+     * given.
+     */
     public Handover move(String key, String node) throws InterruptedException {
         return move(Key.of(key), node);
     }
 
     /**
-     * Has a node run nothing, and take nothing, until somebody {@linkplain #undrain undrains} it. Other nodes take over. Waits until that
-     * node has stopped everything, for at most a minute.
+     * Stops all singletons on a node, and keeps it from claiming keys until somebody {@linkplain #undrain undrains} it.
+     * Other nodes take over. Waits until the node has stopped everything, for at most a minute.
      *
-     * <p>The node may be restarted meanwhile. That needs a lock service that remembers it ({@link Locks#notes()}): tables, lock files, or a
-     * Postgres with a ledger. Otherwise {@link Compliance#lasting} is false, and the drain ends with the process.
+     * <p>The drain outlasts a restart of the node if the lock service keeps notes ({@link Locks#notes()}): tables, lock
+     * files, or a Postgres with a ledger. Otherwise {@link Compliance#lasting} is false, and the drain ends with the
+     * process.
      *
      * @param node the name that the node was given. A node without one goes by the name of its machine
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
@@ -359,26 +376,26 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Has no node run what needs {@code key}, until somebody {@linkplain #resume resumes} it. The rest is as with {@link #drain}. If the lock
-     * service does not remember it, nodes that start later run it again.
+     * Stops the singleton of {@code key} on all nodes until somebody {@linkplain #resume resumes} it. The rules of
+     * {@link #drain} apply. If the lock service keeps no notes, nodes that start later run the singleton again.
      */
     public Compliance pause(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
         return Requester.begin(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
     }
 
-    /** {@link #pause(Key)} for the key of that text, which is the child's id unless one was given. */
+    /** Calls {@link #pause(Key)} with the key of this text. A child's key is its id, unless another key was given. */
     public Compliance pause(String key) throws InterruptedException {
         return pause(Key.of(key));
     }
 
-    /** Lets nodes claim a key again that was {@linkplain #pause paused}. */
+    /** Lets nodes claim a {@linkplain #pause paused} key again. */
     public Compliance resume(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
         return Requester.end(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
     }
 
-    /** {@link #resume(Key)} for the key of that text, which is the child's id unless one was given. */
+    /** Calls {@link #resume(Key)} with the key of this text. A child's key is its id, unless another key was given. */
     public Compliance resume(String key) throws InterruptedException {
         return resume(Key.of(key));
     }
@@ -413,11 +430,13 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Runs {@code child} on one node at a time, under {@code key}: here, when this node is granted the key. Returns at once, whether the
-     * lock service can be reached or not. A child that ends by itself is restarted as its spec says, after a wait in which
-     * any node may take over; losses and outages are no failures and never end it.
+     * Runs {@code child} on one node at a time, under {@code key}. Returns at once, even if the lock service is
+     * unreachable. The child runs here when this node is granted the key.
      *
-     * @throws IllegalArgumentException if a stuck child could not be dealt with in time under this lease
+     * <p>A child that ends by itself is restarted as its spec says, after a wait in which any node may take over.
+     * Losses and outages do not count as failures, and never end the singleton.
+     *
+     * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
      * @throws IllegalStateException if the lock service is closed
      */
     public Singleton start(Key key, ChildSpec child) {
@@ -439,11 +458,13 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Wraps {@code child} to run on one node at a time under {@code key}, as a child of a supervisor of yours: the supervisor starts it on
-     * every node, and it runs on one. It ends when the child ends by itself, and the supervisor decides what then; but see
-     * {@link #restartInPlace} and {@link #standAside}.
+     * Wraps {@code child} as a child for a supervisor of yours. The supervisor starts the wrapper on every node, and
+     * {@code child} runs on the node that holds {@code key}.
      *
-     * @throws IllegalArgumentException if a stuck child could not be dealt with in time under this lease
+     * <p>The wrapper ends when the child ends by itself, and the supervisor decides what follows.
+     * {@link #restartInPlace} and {@link #standAside} describe the exceptions.
+     *
+     * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
      */
     @CheckReturnValue
     public ChildSpec wrap(Key key, ChildSpec child) {
@@ -456,12 +477,12 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * The singletons that are open now, in no particular order: what this and every {@code Highlander} made from it has
-     * {@linkplain #start started}, and what supervisors have started of that which was {@linkplain #wrap wrapped}.
+     * Returns the open singletons of this {@code Highlander} and of all its copies, in no particular order. A
+     * {@linkplain #wrap wrapped} child is open once its supervisor has started it.
      */
     public List<Singleton> singletons() {
         return control.open().stream()
-                .filter(runner -> runner.state() != State.CLOSED) // it leaves a moment later
+                .filter(runner -> runner.state() != State.CLOSED) // a closed runner is listed a moment longer
                 .<Singleton>map(OpenSingleton::new)
                 .toList();
     }
@@ -517,21 +538,24 @@ public final class Highlander implements AutoCloseable {
         }
     }
 
-    /** A loop or a job that is handed its term. */
+    /** Makes the spec of a loop or a job that is handed its term. */
     @CheckReturnValue
     public ChildSpec task(String id, TermTask body) {
         Objects.requireNonNull(body, "body");
         return child(id, SpecFromTerm.task(id, body));
     }
 
-    /** A child made by a recipe of your own that is handed its term. */
+    /** Makes the spec of a child from a recipe of your own, which is handed the term. */
     @CheckReturnValue
     public ChildSpec child(String id, TermStart recipe) {
         Objects.requireNonNull(recipe, "recipe");
         return ChildSpec.of(id, new StartWithTerm(id, recipe));
     }
 
-    /** A supervision tree that is made from its term; it may take for ever to stop, unless the key is lost. */
+    /**
+     * Makes the spec of a supervision tree that is built from its term. Its stop has no time limit, unless the key is
+     * lost.
+     */
     @CheckReturnValue
     public ChildSpec tree(String id, Function<? super Term, SupervisorSpec> tree) {
         Objects.requireNonNull(tree, "tree");

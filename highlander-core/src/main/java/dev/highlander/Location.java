@@ -14,9 +14,9 @@ import java.util.OptionalLong;
 /** The place where a key's child runs, as far as one node knows at one moment. A hint for callers, not a lock. */
 public interface Location {
     /**
-     * Asks the nodes once who has {@code key}, for a program that is no node itself. Blocks until the holder answers.
+     * Asks the nodes once who has {@code key}. Blocks until the holder answers.
      *
-     * @return empty if nobody answers within {@code patience}: nobody has the key, or a node of an earlier version
+     * @return empty if no node answers within {@code patience}: the key is free, or its holder runs an earlier version
      * @deprecated This was public for the command line only. Use {@link Highlander#locate(Key)}.
      */
     @Deprecated(since = "0.3.0")
@@ -27,7 +27,7 @@ public interface Location {
     /**
      * Reads an address as {@link Highlander#address} takes it.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is not such an address
      */
     static URI parseAddress(String text) {
         try {
@@ -40,15 +40,18 @@ public interface Location {
 
     Key key();
 
-    /** Whether this node knows who has the key, or that nobody has it. False at first, and while the locks are out of reach. */
+    /**
+     * Whether this node knows who has the key, or that nobody has it. False at first, and while the lock service is
+     * unreachable.
+     */
     boolean isKnown();
 
     /** The name of the node that has the key; empty if nobody has it, or if that is not known. */
     Optional<String> node();
 
     /**
-     * Whether the child is up there. False while the node waits, starts it or stops it. Also false if the node can't say so,
-     * as one of an earlier version.
+     * Whether the child is up on the holder. False while the holder settles, starts the child or stops it. Also false
+     * if the holder runs an earlier version, which can't tell.
      */
     boolean isRunning();
 

@@ -25,21 +25,22 @@ public interface Locator extends AutoCloseable {
     Location location();
 
     /**
-     * Waits for a location that is wanted, such as {@code Location::isRunning}.
+     * Waits for a location that matches {@code wanted}, such as {@code Location::isRunning}.
      *
-     * @return that location, or empty if none came within {@code max} or this was closed
+     * @return the matching location; empty if none came within {@code max}, or if the locator was closed
      */
     Optional<Location> await(Predicate<? super Location> wanted, Duration max) throws InterruptedException;
 
     /**
-     * Asks the nodes again now. Call this when the address doesn't answer. Without it, a location is checked every few seconds.
+     * Asks the nodes again now. Call this when the address doesn't answer. Otherwise the location is checked every few
+     * seconds.
      */
     void refresh();
 
     /**
      * Tells {@code listener} each new location, in order and on a thread for listeners.
      *
-     * @return closes to end the listening
+     * @return the subscription; close it to stop listening
      */
     Subscription listen(Consumer<? super Location> listener);
 

@@ -1,6 +1,6 @@
 package dev.highlander;
 
-/** A term is over, or too close to its end for what was to be done. */
+/** The term is over, or has too little time left for the next step. */
 public final class NotHeldException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

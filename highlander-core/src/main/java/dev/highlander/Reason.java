@@ -1,6 +1,6 @@
 package dev.highlander;
 
-/** Why a singleton went from one state to another. */
+/** The reason why a singleton changed its state. */
 public enum Reason {
     /** The key was granted. */
     GRANTED,
@@ -12,17 +12,19 @@ public enum Reason {
     START_FAILED,
     /** The child ended by itself, with nothing wrong. */
     COMPLETED,
-    /** The child ended by itself with an error, or can't be looked after and is killed. */
+    /** The child ended by itself with an error, or can't be supervised and is killed. */
     FAILED,
-    /** The child was to report progress, and reported none for too long. */
+    /** The child was expected to report progress, and reported none for too long. */
     NO_PROGRESS,
-    /** The child kept ending here: this node stands aside so that another tries or, having done that, gives up. */
+    /**
+     * The child kept ending here. This node stands aside so that another can try, or gives up if it has done so before.
+     */
     CRASH_LOOP,
     /** The child has ended as it was asked to. */
     STOPPED,
     /** The child has ignored its kill. */
     IGNORED_KILL,
-    /** The lock service was out of reach. */
+    /** The lock service was unreachable. */
     DISCONNECTED,
     /** No check was confirmed in time. */
     EXPIRED,

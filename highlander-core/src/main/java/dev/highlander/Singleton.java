@@ -11,13 +11,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** This node's share in something that runs once: running it, or standing by. Methods may be called from any thread. */
+/**
+ * A child that runs on one node at a time, as this node sees it: running here, or standing by. Methods may be called
+ * from any thread.
+ */
 public interface Singleton extends AutoCloseable {
     Key key();
 
     State state();
 
-    /** Whether the child runs here. Inside the child, ask its {@link Term} instead: that also knows when the key is lost. */
+    /**
+     * Whether the child runs here. Inside the child, ask its {@link Term} instead, which also knows when the key is
+     * lost.
+     */
     default boolean isRunning() {
         return state() == State.RUNNING;
     }
@@ -38,32 +44,32 @@ public interface Singleton extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** The child of this node, listed whether it runs here or not; on a standby it is not alive. */
+    /** Lists the child, whether it runs here or not. On a standby it is not alive. */
     List<ChildInfo> whichChildren();
 
-    /** The same as numbers: one child, which is active if it is alive here. */
+    /** Counts {@link #whichChildren()}: one child, which is active if it is alive here. */
     ChildCounts countChildren();
 
-    /** How long the settle is still expected to take, by what is known now; empty unless this is SETTLING. */
+    /** The expected rest of the settle; empty unless the state is SETTLING. */
     Optional<Duration> settling();
 
     /**
-     * For how long this node still stands aside: told to, or because the child keeps ending here, or before a restart; empty
-     * if it wants the key or has it, and during a {@linkplain #standstill() standstill}, of which nobody knows the end.
+     * The time until this node claims the key again after a step-down, a crash loop or a backoff. Empty if it wants the
+     * key or has it. Also empty during a {@linkplain #standstill() standstill}, whose end is unknown.
      */
     Optional<Duration> standingAside();
 
-    /** Why this may not run here until somebody permits it: the node is drained, or the key is paused. */
+    /** The drain of this node or the pause of this key, while one of them keeps the child from running here. */
     default Optional<Standstill> standstill() {
         return Optional.empty();
     }
 
-    /** Whether this may run here at all: see {@link Highlander#candidate}. */
+    /** Whether the child may run on this node at all; see {@link Highlander#candidate}. */
     default boolean isCandidate() {
         return true;
     }
 
-    /** Waits until the child runs here; false if it does not within {@code max}, or is closed. */
+    /** Waits until the child runs here. Returns false if {@code max} passes first, or if the singleton is closed. */
     boolean awaitRunning(Duration max) throws InterruptedException;
 
     /**
@@ -94,14 +100,14 @@ public interface Singleton extends AutoCloseable {
     }
 
     /**
-     * Completes when this is over on this node: closed, or its child ended and is not to be restarted. What depends on it is
-     * done on the thread of listeners, or at once if it is over.
+     * Completes when this singleton is over on this node: it was closed, or its child ended and is not restarted.
+     * Dependent actions run on the thread of listeners, or at once if the singleton is already over.
      */
     CompletionStage<Exit> closed();
 
     /**
-     * Stops the child if it runs here, and does not want the key again for {@code standAside}, so that another node can
-     * take over. Returns at once.
+     * Stops the child if it runs here, and does not claim the key again for {@code standAside}, so that another node
+     * can take over. Returns at once.
      *
      * @throws IllegalArgumentException if {@code standAside} is negative or longer than a day
      */
@@ -111,9 +117,10 @@ public interface Singleton extends AutoCloseable {
     Subscription listen(SingletonListener listener);
 
     /**
-     * Stops the child if it runs here, and releases the key. Idempotent. Waits until that is done, which takes at most
-     * the child's grace and a second for its kill, and leaves the thread's interrupt flag as it was; called by the child
-     * itself or by a listener, only asks for it.
+     * Stops the child if it runs here, and releases the key. Idempotent.
+     *
+     * <p>Waits for at most the child's grace plus a second for its kill, and leaves the thread's interrupt flag as it
+     * was. If the child itself or a listener calls this, it begins the stop and does not wait.
      *
      * @throws dev.highlander.lock.StuckChildException if the child ignores its kill: its key is not released
      */

@@ -4,14 +4,14 @@ package dev.highlander;
 @FunctionalInterface
 public interface SingletonListener {
     /**
-     * What this throws is logged. A listener that does not return holds up later events and who waits for {@link
-     * Singleton#closed()}, and nothing else.
+     * Handles a transition. An exception is logged. A listener that blocks delays later events,
+     * {@link Singleton#await()} and {@link Singleton#closed()}, and nothing else.
      */
     void changed(Transition transition);
 
     /**
-     * A singleton was opened, for a listener that was there before: one of {@link Highlander#listener}. Told before the
-     * singleton's first transition, under the same rules; each start of one that is wrapped opens another.
+     * Announces a new singleton, before its first transition and under the same rules. Only a listener that was given
+     * to {@link Highlander#listener} gets this call. Each start of a wrapped child opens a new singleton.
      */
     default void opened(Singleton singleton) {}
 }

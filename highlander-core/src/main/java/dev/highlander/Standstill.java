@@ -13,10 +13,10 @@ import java.util.Map;
 /**
  * A node that is drained, or a key that is paused. Nothing runs on that node, or under that key, until somebody ends it.
  *
- * @param kind which of the two it is
+ * @param kind whether a node or a key stands still
  * @param name the name of the node, or the key
- * @param asker who asked for it
- * @param since when somebody asked
+ * @param asker the name of the caller that asked for it
+ * @param since the time of the request
  * @param lasting whether the lock service remembers it; otherwise it ends with each process that has heard of it
  */
 public record Standstill(Kind kind, String name, String asker, Instant since, boolean lasting) {
@@ -33,7 +33,7 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
     }
 
     /**
-     * Reads those that a lock service remembers in its {@linkplain dev.highlander.lock.Notes notes}.
+     * Reads the standstills in the {@linkplain dev.highlander.lock.Notes notes} of a lock service.
      *
      * @deprecated This was public for the command line only. Use {@link Status#standstills()}.
      */
@@ -43,7 +43,7 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
     }
 
     /**
-     * Asks all nodes for those that they obey, and returns what was heard when {@code patience} is over.
+     * Asks all nodes which standstills they obey. Returns their answers when {@code patience} is over.
      *
      * @deprecated This was public for the command line only. Use {@link Status#standstills()}.
      */
@@ -52,7 +52,7 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
         return Requester.standstills(nodes, patience);
     }
 
-    /** A sentence without its full stop. */
+    /** Describes the standstill in a sentence without a full stop. */
     @Override
     public String toString() {
         return (kind == Kind.NODE ? "the node " + name + " is drained" : "the key " + name + " is paused") + " since "

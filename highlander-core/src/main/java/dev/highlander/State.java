@@ -1,10 +1,10 @@
 package dev.highlander;
 
-/** Where a singleton is on this node. A child exists in STARTING, RUNNING, STOPPING and STUCK only. */
+/** The state of a singleton on this node. A child exists in STARTING, RUNNING, STOPPING and STUCK only. */
 public enum State {
-    /** It wants the key, or stands aside for a while before it wants it again; nothing runs here. */
+    /** The node wants the key, or stands aside for a while. Nothing runs here. */
     STANDBY,
-    /** It holds the key, and waits until no earlier holder's child can still run. */
+    /** The node holds the key, and waits until no earlier holder's child can still run. */
     SETTLING,
     /** The child is being started. */
     STARTING,
@@ -14,7 +14,7 @@ public enum State {
     STOPPING,
     /** The child has ignored its kill. */
     STUCK,
-    /** Over on this node. */
+    /** The singleton is over on this node. */
     CLOSED;
 
     /** Whether a child exists. */

@@ -10,17 +10,17 @@ public interface TermStart {
     /** Starts a child, under the rules of {@link Start#start}. */
     Child start(Term term) throws Exception;
 
-    /** The same by that clock, under the rules of {@link Start#start(Time)}. */
+    /** Starts a child with this clock, under the rules of {@link Start#start(Time)}. */
     default Child start(Term term, Time time) throws Exception {
         return start(term);
     }
 
-    /** As {@link Start#diesWithProcess()}. */
+    /** See {@link Start#diesWithProcess()}. */
     default boolean diesWithProcess() {
         return false;
     }
 
-    /** As {@link Start#isPrompt()}. */
+    /** See {@link Start#isPrompt()}. */
     default boolean isPrompt() {
         return false;
     }

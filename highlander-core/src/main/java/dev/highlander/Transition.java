@@ -8,15 +8,15 @@ import java.util.OptionalLong;
 /**
  * A singleton's step from one state to another on one node.
  *
- * @param key whose
+ * @param key the key of the singleton
  * @param child the id of the child
- * @param node where
+ * @param node the name of the node
  * @param from the state left
  * @param to the state entered
- * @param reason why
+ * @param reason the reason for the step
  * @param token the term's fencing token, once it is known
- * @param at when, by the wall clock
- * @param cause what went wrong, when something did
+ * @param at the time of the step, by the wall clock
+ * @param cause the error, if something went wrong
  */
 public record Transition(
         Key key,

@@ -1,13 +1,15 @@
 package dev.highlander;
 
-/** What to do about a child that ignores its kill while its key is lost, so that another node is about to start one. */
+/**
+ * The response to a child that ignores its kill while its key is lost, so that another node is about to start a copy.
+ */
 public enum WhenStuck {
     /**
      * Write a thread dump to standard error and halt this JVM with status {@value #EXIT_STATUS} before the lease ends:
      * never two copies, at the price of this process. The default where the lock service promises "never two".
      */
     HALT,
-    /** Log it and go on: two copies may run until the child ends. The default elsewhere. */
+    /** Log an error and go on: two copies may run until the child ends. The default on all other lock services. */
     REPORT;
 
     /** The exit status of a halted JVM. */

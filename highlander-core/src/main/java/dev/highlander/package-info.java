@@ -1,11 +1,12 @@
 /**
- * Run exactly one of anything across a cluster: claim a key, run the child while the key is provably ours, see it stopped
- * before anyone else can start theirs.
+ * Runs a child on one node at a time. A node claims a key, runs the child while it provably holds the key, and stops
+ * the child before another node can start its own.
  *
- * <p>A {@link dev.highlander.Singleton} goes from STANDBY over SETTLING, STARTING and RUNNING to STOPPING and back. What
- * takes it where is decided by one class that knows no threads and no clock; a runner gives it both. Whatever is
- * uncertain counts as not held: when no check of the key was confirmed for a lease less the time that a stop takes, the
- * child is stopped, whether or not the lock service answers.
+ * <p>A {@link dev.highlander.Singleton} goes from STANDBY through SETTLING, STARTING and RUNNING to STOPPING and back.
+ * One class without threads and clock decides each step, and a runner carries it out.
+ *
+ * <p>An uncertain key counts as not held. If no check is confirmed for a lease minus the time of a stop, the child is
+ * stopped, whether or not the lock service answers.
  */
 @NullMarked
 package dev.highlander;

@@ -17,11 +17,11 @@ public record Bounds(Map<Mishap, Duration> takeover, Optional<Duration> overlap)
     public enum Mishap {
         /** The node is told to stop. The time counts from the end of its child. */
         CLEAN_STOP,
-        /** Its process dies. The time counts from its death. */
+        /** The node's process dies. The time counts from its death. */
         CRASH,
-        /** Its process or its machine is frozen. The time counts from the last confirmed check. */
+        /** The node's process or machine is frozen. The time counts from the last confirmed check. */
         HANG,
-        /** It is cut off from the lock service. The time counts from the last confirmed check. */
+        /** The node is cut off from the lock service. The time counts from the last confirmed check. */
         PARTITION,
         /** The lock service restarts. The time counts from the moment when it can be reached again. */
         RESTART,
@@ -33,14 +33,17 @@ public record Bounds(Map<Mishap, Duration> takeover, Optional<Duration> overlap)
         PROMOTION
     }
 
-    /** For a service without known times, such as one in which a test grants the keys. */
+    /** The bounds of a service without known times, such as one in which a test grants the keys. */
     public static final Bounds NONE = new Bounds(Map.of(), Optional.empty());
 
     public Bounds {
         takeover = Map.copyOf(takeover);
     }
 
-    /** The longest time until another node may start its child; empty if it has no bound, or if this can't happen. */
+    /**
+     * The longest time until another node may start its child; empty if there is no bound, or if the mishap can't
+     * happen.
+     */
     public Optional<Duration> takeoverAfter(Mishap mishap) {
         return Optional.ofNullable(takeover.get(mishap));
     }

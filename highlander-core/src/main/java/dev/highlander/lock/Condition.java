@@ -7,23 +7,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * The condition of a lock service.
  *
- * @param phase what it is doing
- * @param problem what is wrong: always there when refused; while connecting, the reason why the last attempt failed;
- *     while ready, what needs a change of the configuration although claims are granted
+ * @param phase the phase of its connection
+ * @param problem the present problem. A refused service always has one. While connecting, it is the reason why the last
+ *     attempt failed. While ready, it asks for a change of the configuration, although claims are granted
  */
 public record Condition(Phase phase, Optional<Problem> problem) {
-    /** The problem of a service that is connected, and grants keys when no earlier holder's child can run any more. */
+    /** The code of a service that is connected, but grants keys only when no earlier holder's child can still run. */
     private static final String FIRST_WAIT = "FIRST_WAIT";
 
-    /** What a lock service is doing. */
+    /** The phases of a lock service. */
     public enum Phase {
-        /** Not connected, and trying. */
+        /** The service is not connected, and keeps trying. */
         CONNECTING,
-        /** Connected; claims are granted. */
+        /** The service is connected, and grants claims. */
         READY,
         /** The server can't be relied on, or refuses this node. The service tries again at long intervals. */
         REFUSED,
-        /** Closed by its owner, for good. */
+        /** The owner has closed the service for good. */
         CLOSED
     }
 
@@ -54,7 +54,7 @@ public record Condition(Phase phase, Optional<Problem> problem) {
     }
 
     /**
-     * What is wrong and what to do about it.
+     * A problem of a lock service, with its remedy.
      *
      * @param code a stable name, such as {@code POOLER}
      * @param what what is wrong, in a sentence

@@ -78,10 +78,10 @@ final class DoubleClaim implements Claim, Claimant {
     private final class DoubleHold implements Hold, Claimant {
         private final Hold first;
         private final CompletableFuture<Claim> claim = new CompletableFuture<>();
-        private volatile @Nullable Hold second; // once it is set, the claimant is told
+        private volatile @Nullable Hold second; // the claimant is told once this is set
         private boolean released; // guarded by this
 
-        // For the service's thread alone.
+        // Only the service's thread uses these.
         private int startable;
         private boolean lost;
 
@@ -125,7 +125,7 @@ final class DoubleClaim implements Claim, Claimant {
             }
             lost = true;
             if (second == null) {
-                release(); // and wait for the first lock again
+                release(); // the claim then waits for the first lock again
             } else {
                 claimant.lost(this, why);
             }

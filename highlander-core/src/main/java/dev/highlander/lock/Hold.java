@@ -19,8 +19,8 @@ public interface Hold {
 
     /**
      * The time by which the child must be dead, in {@link dev.highlander.time.Time#nanos()}: one lease after the latest
-     * confirmed check was sent. It rises with each confirmed check, and falls when the wall clock leaps. {@link
-     * Long#MAX_VALUE} for a hold that can't be lost.
+     * confirmed check was sent. It rises with each confirmed check, and falls when the wall clock leaps. It is
+     * {@link Long#MAX_VALUE} for a hold that can't be lost.
      */
     long deadBy();
 
@@ -30,7 +30,7 @@ public interface Hold {
     void release();
 
     /**
-     * The same, for a service that keeps a record of its terms.
+     * Does what {@link #release()} does, and tells a service that records its terms how this one ended.
      *
      * @param ending how the term ended, in a few words for people, such as {@code stepped down}
      */

@@ -8,24 +8,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of something that runs once: a text or a number. A {@link Namespace} keeps the texts of applications apart.
- * A number is the same for everyone, so programs in other languages can share it.
+ * The name that a singleton claims: a text or a number. A {@link Namespace} keeps the texts of applications apart. A
+ * number is the same for everyone, so programs in other languages can share it.
  */
 public sealed interface Key {
     /** The most bytes that a key's text may have. */
     int MAX_BYTES = 200;
 
     /**
-     * The key of that text: not blank, at most {@value #MAX_BYTES} bytes of UTF-8, no control characters, and not
-     * beginning with {@code #}.
+     * Returns the key of {@code text}. The text must not be blank, contain control characters or begin with {@code #}.
+     * It may have at most {@value #MAX_BYTES} bytes of UTF-8.
      */
     static Key of(String text) {
         return new Named(text);
     }
 
     /**
-     * The key that stands for all that look like this one. Its text has no invisible characters, no blanks at the ends, single
-     * spaces for other blanks, and composed accents (NFC). Keys with the same normal form exclude each other.
+     * Returns the key that stands for all keys that look like this one. Its text has no invisible characters, no blanks
+     * at the ends, single spaces for other blanks, and composed accents (NFC). Keys with the same normal form exclude
+     * each other.
      *
      * <p>Nearly all keys are their own normal form. Upper and lower case differ.
      */
@@ -33,12 +34,12 @@ public sealed interface Key {
         return this;
     }
 
-    /** The key of that number: in Postgres, {@code pg_advisory_lock(number)}. */
+    /** Returns the key of a number. In Postgres it is {@code pg_advisory_lock(number)}. */
     static Key number(long number) {
         return new Numbered(number);
     }
 
-    /** The key of that pair of numbers: in Postgres, {@code pg_advisory_lock(first, second)}. */
+    /** Returns the key of a pair of numbers. In Postgres it is {@code pg_advisory_lock(first, second)}. */
     static Key pair(int first, int second) {
         return new Paired(first, second);
     }
@@ -46,7 +47,7 @@ public sealed interface Key {
     /**
      * Reads what {@link Object#toString()} writes: {@code mail-relay}, {@code #42} or {@code #1:2}.
      *
-     * @throws IllegalArgumentException when {@code text} is none of them
+     * @throws IllegalArgumentException if {@code text} has none of these forms
      */
     static Key parse(String text) {
         Objects.requireNonNull(text, "key");
@@ -91,14 +92,14 @@ public sealed interface Key {
             try {
                 return parse(seen);
             } catch (IllegalArgumentException e) {
-                return this; // no other key looks like that, such as one of invisible characters alone
+                return this; // the normal form would be no valid key, as for invisible characters alone
             }
         }
 
         /**
          * The 64-bit number that stands for this text in a lock service that knows only numbers: the first eight bytes,
-         * big-endian, of SHA-256 over namespace, a zero byte, and text, in UTF-8. It never changes from one version of
-         * this library to the next, since old and new must exclude each other.
+         * big-endian, of SHA-256 over namespace, a zero byte, and text, in UTF-8. The number never changes, since nodes
+         * of old and new versions must exclude each other.
          */
         public long hash(Namespace namespace) {
             try {
@@ -112,7 +113,7 @@ public sealed interface Key {
             }
         }
 
-        /** Written out, like some others: to link a generated one takes 3 ms, and this is called before a first start. */
+        /** Written by hand, because the generated method takes 3 ms to link, and is called before a first start. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Named named && named.text.equals(text);
@@ -135,7 +136,7 @@ public sealed interface Key {
      * @param value the number
      */
     record Numbered(long value) implements Key {
-        /** Written out, as in {@link Named}. */
+        /** Written by hand, for the same reason as in {@link Named}. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Numbered that && that.value == value;

@@ -7,24 +7,24 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Who is told of events, and telling them; for those who write a lock service. From any thread.
+ * A list of listeners, for authors of lock services. Methods may be called from any thread.
  *
- * <p>A listener that is added while an event is told may or may not hear of it, and hears of the next. One whose
- * subscription is closed hears of no event told after that. One that throws disturbs neither the others nor the teller: it
- * is logged.
+ * <p>A listener that is added while an event is told may or may not hear of it, and hears of the next. A listener hears
+ * of no event that is told after its subscription is closed. If a listener throws, the exception is logged and affects
+ * nobody else.
  *
  * @param <E> the events
  */
 public final class Listeners<E> {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
 
-    /** Replaced at each change, by one thread at a time. */
+    /** Copied at each change, by one thread at a time. */
     private volatile List<Place<E>> places = List.of();
 
-    /** For nobody yet. */
+    /** Makes an empty list. */
     public Listeners() {}
 
-    /** Adds a listener; the same one, given twice, is told twice. */
+    /** Adds a listener. A listener that is added twice is told twice. */
     public Subscription listen(Consumer<? super E> listener) {
         Place<E> place = new Place<>(Objects.requireNonNull(listener, "listener"));
         synchronized (this) {
@@ -45,11 +45,11 @@ public final class Listeners<E> {
         return !places.isEmpty();
     }
 
-    /** Tells all, on the calling thread, in the order in which they came. */
+    /** Tells all listeners on the calling thread, in the order in which they were added. */
     public void tell(E event) {
         for (Place<E> place : places) {
             if (place.closed) {
-                continue; // while another listener was being told
+                continue; // it was closed while another listener was being told
             }
             try {
                 place.listener.accept(event);
@@ -59,7 +59,7 @@ public final class Listeners<E> {
         }
     }
 
-    /** By identity: a listener may be equal to another. */
+    /** An entry in the list. Entries are compared by identity, because a listener may be equal to another. */
     private static final class Place<E> {
         private final Consumer<? super E> listener;
         private volatile boolean closed;

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locks for one machine: lock files in a directory, exclusive among all the processes that use that directory and
- * within each of them. For development, and for what must run once on a machine.
+ * within each of them. Use them for development, and for singletons of one machine.
  *
  * <p>A hold can't be lost while its process lives, so there is no lease. When a process ends, the operating system
  * releases its locks. Within a JVM, a release wakes the next claim at once and in order. Another process finds a free
@@ -95,7 +95,7 @@ public final class LocalLocks implements Locks {
     private final LocalMessages messages;
     private final NoteBoard noteBoard = new NoteBoard(this::keep, this::tellNotes);
 
-    /** The thread that does this service's work holds it: its own thread, or the one that closes it. */
+    /** Held by the thread that does this service's work: its own thread, or the one that closes it. */
     private final ReentrantLock work = new ReentrantLock();
 
     // Guarded by work.
@@ -124,7 +124,7 @@ public final class LocalLocks implements Locks {
      * this user alone, so it does not exclude processes of other users. Nor does it exclude those with another {@code
      * /tmp}, as in containers and in services with {@code PrivateTmp}: {@linkplain #open(Path) name a directory} there.
      *
-     * @throws IllegalArgumentException if another user could have a hand in that directory, or it can't be written in
+     * @throws IllegalArgumentException if another user could change that directory, or if it is not writable
      */
     public static LocalLocks open() {
         return builder().open();
@@ -134,8 +134,8 @@ public final class LocalLocks implements Locks {
      * Opens {@code directory}, which is created if it is missing. Anybody who may write there can delete locks, so keep
      * strangers out.
      *
-     * @throws IllegalArgumentException if it is no directory, or can't be made or written in, or begins with {@code ~},
-     *     which only a shell replaces
+     * @throws IllegalArgumentException if it is not a directory, can't be created, is not writable, or begins with
+     *     {@code ~}, which only a shell replaces
      */
     public static LocalLocks open(Path directory) {
         return builder().directory(directory).open();
@@ -146,8 +146,8 @@ public final class LocalLocks implements Locks {
     }
 
     /**
-     * Options. Unlike the builders of other lock services, this one does not change: each method returns a changed copy. {@link
-     * #open} warns of a copy that was discarded.
+     * The settings of lock files. Unlike the builders of other lock services, this one does not change: each method
+     * returns a changed copy. {@link #open} warns of a copy that was discarded.
      */
     public static final class Builder {
         private final @Nullable Path directory;
@@ -199,7 +199,10 @@ public final class LocalLocks implements Locks {
             return copy;
         }
 
-        /** Only warns. If the setting took effect, an upgraded program would lock elsewhere than its older copy. */
+        /**
+         * Warns of discarded copies, but does not apply them. Otherwise an upgraded program would lock elsewhere than
+         * its older version.
+         */
         private void warnOfDiscardedCopies(Path real) {
             Set<String> setLater = new HashSet<>();
             for (Builder each = this; each != null; each = each.original) {
@@ -349,7 +352,10 @@ public final class LocalLocks implements Locks {
         return Optional.of(messages.board());
     }
 
-    /** No more than a hint is lost, and what is wrong with the directory is a problem of its locks, too. */
+    /**
+     * Logs lost messages at a low level. They are only hints, and the locks report a problem of the directory
+     * themselves.
+     */
     private void notPassedOn(IOException e) {
         LOG.log(Level.DEBUG, "Messages between the nodes in " + directory + " were lost.", e);
     }
@@ -367,7 +373,7 @@ public final class LocalLocks implements Locks {
         });
     }
 
-    /** Tells the notes before what is claimed from now on is granted, which waits for the same thread. */
+    /** Reads the notes on the service's thread, so that listeners get them before any later claim is granted. */
     private void tellNotes() {
         agenda.execute(() -> {
             try {
@@ -437,7 +443,7 @@ public final class LocalLocks implements Locks {
 
     private void endIfNothingIsHeld() {
         if (holds.isEmpty() && closed) {
-            agenda.execute(agenda::close); // after what is still to be told
+            agenda.execute(agenda::close); // after the queued notifications
         }
     }
 

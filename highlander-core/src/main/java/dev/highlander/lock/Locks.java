@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 /**
  * A lock service: at most one claim of a key is granted at a time, in all the processes that share it.
  *
- * <p>No method but {@link #close()} blocks, and none throws because of an outage: an outage is a {@link Condition}. All
- * methods may be called from any thread. Instants are {@link Time#nanos()} of {@link #time()}.
+ * <p>Only {@link #close()} blocks. No method throws because of an outage: an outage is a {@link Condition}. All methods
+ * may be called from any thread. Instants are {@link Time#nanos()} of {@link #time()}.
  */
 public interface Locks extends AutoCloseable {
     /**
@@ -22,10 +22,13 @@ public interface Locks extends AutoCloseable {
      */
     Claim claim(Key key, Claimant claimant);
 
-    /** Who holds {@code key} now, as far as can be known; completes exceptionally while the service can't be reached. */
+    /**
+     * Finds the present holder of {@code key}, as far as it is known. Completes exceptionally while the service is
+     * unreachable.
+     */
     CompletionStage<Optional<Holder>> holder(Key key);
 
-    /** What this service promises. */
+    /** The promises of this service. */
     Guarantee guarantee();
 
     /** Whether this service grants claims at the moment, and what is wrong if it does not. */
@@ -34,31 +37,31 @@ public interface Locks extends AutoCloseable {
     /**
      * Tells {@code listener} each change of {@link #condition()}, on the service's thread; the listener returns at once.
      *
-     * @return closes to end the listening
+     * @return the subscription; close it to stop listening
      */
     Subscription listen(Consumer<Condition> listener);
 
     /**
-     * Tells {@code listener} each check that is confirmed, on the service's thread; the listener returns at once. A service
-     * whose holds can't be lost has no checks, and never tells any: so does this default.
+     * Tells {@code listener} each check that is confirmed, on the service's thread; the listener returns at once. The
+     * default tells nothing, which suits a service whose holds can't be lost.
      *
-     * @return closes to end the listening
+     * @return the subscription; close it to stop listening
      */
     default Subscription listenToChecks(Consumer<Check> listener) {
         return () -> {};
     }
 
     /**
-     * Short texts to the other nodes that share these locks. Empty if this service can't send any, as by this default: then
-     * {@link dev.highlander.Highlander#locate} finds out who holds a key, but not at which address.
+     * The channel for short texts to other nodes. Empty by default, for a service that can't send any.
+     * {@link dev.highlander.Highlander#locate} then finds the holder of a key, but not its address.
      */
     default Optional<Messages> messages() {
         return Optional.empty();
     }
 
     /**
-     * Texts that nodes are told when they start, however old they are. Empty if this service remembers nothing, as by
-     * this default: then a {@linkplain dev.highlander.Highlander#drain drain} ends with the process of its node.
+     * The store of texts for nodes that start later. Empty by default, for a service that stores nothing. A
+     * {@linkplain dev.highlander.Highlander#drain drain} then ends with the process of its node.
      */
     default Optional<Notes> notes() {
         return Optional.empty();
@@ -72,14 +75,14 @@ public interface Locks extends AutoCloseable {
     /** The node that claims here. */
     Node node();
 
-    /** The clocks that this service goes by. */
+    /** The clocks of this service. */
     Time time();
 
     /**
      * Withdraws all claims and ends the service; idempotent.
      *
-     * <p>A hold that was never released (its child ignores its kill) is kept, with whatever holds it, until the process
-     * ends.
+     * <p>A hold that was never released, because its child ignores its kill, is kept until the process ends. So is the
+     * connection or file that it needs.
      *
      * @throws StuckChildException when there is such a hold
      */

@@ -9,16 +9,16 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Makes keys that only look alike exclude each other; for those who write a lock service.
+ * Makes keys that only look alike exclude each other. Authors of lock services use it.
  *
- * <p>Keys look alike if they have one {@linkplain Key#normal() normal form}. A key that differs from its normal form takes two
- * locks: that of the normal form, and then that of the text as written, which is the only one that older versions know. All
- * other keys take one lock.
+ * <p>Keys look alike if they have one {@linkplain Key#normal() normal form}. A key that differs from its normal form
+ * takes two locks. The first is for the normal form. The second is for the text as written, and older versions know
+ * only this one. All other keys take one lock.
  */
 public final class LookAlikes {
     private final Set<DoubleClaim> claims = ConcurrentHashMap.newKeySet();
 
-    /** Without claims. */
+    /** Makes an instance without claims. Each lock service needs one. */
     public LookAlikes() {}
 
     /**
@@ -31,7 +31,7 @@ public final class LookAlikes {
             return service.apply(key, claimant);
         }
         DoubleClaim claim = new DoubleClaim(key, claimant, service);
-        claims.add(claim); // before it begins, so that close() can't miss it
+        claims.add(claim); // before the claim begins, so that close() can't miss it
         claim.begin();
         return () -> {
             claims.remove(claim);
@@ -58,7 +58,7 @@ public final class LookAlikes {
      * Refuses a name that all nodes must share if it only looks like another name. Nodes with the two names would not exclude
      * each other.
      *
-     * @param what what has the name, such as {@code namespace}
+     * @param what the kind of name, such as {@code namespace}
      */
     public static void refuse(String what, String name) {
         String normal = Names.normal(name);

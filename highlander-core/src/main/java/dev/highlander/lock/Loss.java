@@ -1,8 +1,8 @@
 package dev.highlander.lock;
 
-/** Why a hold was lost. */
+/** The reason why a hold was lost. */
 public enum Loss {
-    /** The lock service is out of reach, or our session with it has ended. */
+    /** The lock service is unreachable, or this node's session with it has ended. */
     DISCONNECTED,
     /** No check was confirmed within the lease. */
     EXPIRED,
@@ -10,6 +10,6 @@ public enum Loss {
     CONFLICT,
     /** Too few nodes can be reached. */
     QUORUM,
-    /** The lock service says that the key is not ours. */
+    /** The lock service says that this node does not hold the key. */
     REVOKED
 }

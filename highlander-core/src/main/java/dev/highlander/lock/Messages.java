@@ -3,9 +3,9 @@ package dev.highlander.lock;
 import java.util.function.Consumer;
 
 /**
- * Short texts between the nodes that share a lock service. Whoever may claim keys there can send them, and nobody else.
+ * Short texts between the nodes that share a lock service. Only programs that may claim keys there can send them.
  *
- * <p>Texts are hints. One may get lost, so a sender that needs an answer has to ask again. No lock depends on them.
+ * <p>Texts are hints. A text may get lost, so a sender that needs an answer has to ask again. No lock depends on them.
  */
 public interface Messages {
     /** The most characters of a text. */
@@ -16,7 +16,7 @@ public interface Messages {
      * arrive in their order. While the lock service can't be reached, and once it is closed, they are lost.
      *
      * @param text printable ASCII characters, at most {@value #MAX_LENGTH}
-     * @throws IllegalArgumentException if it is anything else
+     * @throws IllegalArgumentException if the text breaks these rules
      */
     void send(String text);
 
@@ -24,7 +24,7 @@ public interface Messages {
      * Tells {@code listener} each text that arrives, on the service's thread and never within {@link #send}. The listener
      * returns at once.
      *
-     * @return closes to end the listening
+     * @return the subscription; close it to stop listening
      */
     Subscription listen(Consumer<String> listener);
 }

@@ -39,7 +39,10 @@ final class Names {
         }
     }
 
-    /** Unlike {@code getBytes}, refuses what has no encoding instead of replacing it: two texts must not become one. */
+    /**
+     * Encodes a text as UTF-8. Unlike {@code getBytes}, it refuses malformed characters instead of replacing them: two
+     * texts must not become one.
+     */
     static ByteBuffer encode(String what, String text) {
         try {
             return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
@@ -71,7 +74,10 @@ final class Names {
         return true;
     }
 
-    /** In printable ASCII. A long text loses its middle, because the names of machines often differ at the end. */
+    /**
+     * Returns the text in printable ASCII, with at most {@code max} characters. A long text loses its middle, because
+     * the names of machines often differ at the end.
+     */
     static String cut(String text, int max) {
         String ascii = text.replaceAll("[^\\x21-\\x7e]", "_");
         int half = (max - 2) / 2;

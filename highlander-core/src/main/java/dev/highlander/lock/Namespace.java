@@ -3,7 +3,7 @@ package dev.highlander.lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the keys of applications apart that share a lock service.
+ * Separates the keys of applications that share a lock service.
  *
  * @param name at most {@value #MAX_BYTES} bytes of UTF-8, without control characters
  */

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * One process that contends.
+ * One process that claims keys.
  *
- * @param name for people: at most {@value #MAX_BYTES} bytes of UTF-8, without control characters
+ * @param name the name that people see: at most {@value #MAX_BYTES} bytes of UTF-8, without control characters
  * @param run a random id of this process, because a later one may have the same name
  */
 public record Node(String name, UUID run) {
@@ -52,7 +52,7 @@ public record Node(String name, UUID run) {
             return set;
         }
         try {
-            String own = Files.readString(HOST).strip(); // also where no lookup finds it
+            String own = Files.readString(HOST).strip(); // works even where a DNS lookup would fail
             if (!own.isEmpty()) {
                 return own;
             }

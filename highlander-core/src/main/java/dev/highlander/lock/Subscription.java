@@ -1,6 +1,6 @@
 package dev.highlander.lock;
 
-/** A listener's place in the list; closing it ends the listening, and never throws. */
+/** The registration of a listener. Closing it removes the listener, and never throws. */
 public interface Subscription extends AutoCloseable {
     @Override
     void close();

@@ -13,18 +13,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a lock service, whose holds may still be needed. */
+/** Helps a lock service to close while some of its holds may still be needed. */
 public final class Closing {
     private static final int NAMED = 10;
 
     private Closing() {}
 
     /**
-     * Waits until the service has ended, but no longer than a lease: after that the others know without being told. Waits on after an
-     * interrupt, and restores it.
+     * Waits until the service has ended, for at most a lease: after that, other nodes know without being told. Keeps
+     * waiting after an interrupt, and restores the flag.
      *
      * @param finished completes when the service has ended
-     * @param unreleased completes with the keys that are still held, once the service knows of everything that was released before
+     * @param unreleased completes with the keys that are still held, once the service has seen all earlier releases
      * @throws StuckChildException if a key is still held
      */
     public static void await(CompletableFuture<?> finished, CompletableFuture<List<Key>> unreleased, Lease lease) {
@@ -36,9 +36,9 @@ public final class Closing {
     }
 
     /**
-     * Names the keys that are still held, if there are any.
+     * Checks that no key is still held.
      *
-     * @throws StuckChildException if there are
+     * @throws StuckChildException if {@code keys} is not empty; its message names them
      */
     public static void refuseIfHeld(Collection<Key> keys) {
         if (keys.isEmpty()) {

@@ -7,12 +7,12 @@ import dev.highlander.lock.Subscription;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The condition of a lock service, and those who listen to it. A service that is closed stays closed. */
+/** The condition of a lock service, and its listeners. A closed service stays closed. */
 public final class Conditions {
     private final Listeners<Condition> listeners = new Listeners<>();
     private volatile Condition present;
 
-    /** Begins with a condition of which nobody is told. */
+    /** Begins with the condition {@code first}. No listener is told of it. */
     public Conditions(Condition first) {
         present = first;
     }
@@ -26,7 +26,7 @@ public final class Conditions {
         return listeners.listen(listener);
     }
 
-    /** Changes the condition at once, and tells the listeners on {@code teller} if it is another one. */
+    /** Sets the condition at once. If it has changed, tells the listeners on {@code teller}. */
     public void become(Condition next, Executor teller) {
         synchronized (this) {
             boolean isSame = next.phase() == present.phase() && next.problem().equals(present.problem());

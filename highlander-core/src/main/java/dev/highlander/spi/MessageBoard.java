@@ -5,7 +5,7 @@ import dev.highlander.lock.Messages;
 import dev.highlander.lock.Subscription;
 import java.util.function.Consumer;
 
-/** The messages of a lock service: checks texts, and knows who listens. The service carries them. */
+/** The messages of a lock service. This class checks texts and keeps the listeners; the service carries the texts. */
 public final class MessageBoard implements Messages {
     private final Consumer<String> sender;
     private final Runnable whenHeard;
@@ -16,7 +16,10 @@ public final class MessageBoard implements Messages {
         this(sender, () -> {});
     }
 
-    /** The same for a service that has to fetch texts. {@code whenHeard} is run, on any thread, when a listener has come. */
+    /**
+     * Makes the board of a service that has to fetch texts. {@code whenHeard} runs, on any thread, when a listener is
+     * added.
+     */
     public MessageBoard(Consumer<String> sender, Runnable whenHeard) {
         this.sender = sender;
         this.whenHeard = whenHeard;

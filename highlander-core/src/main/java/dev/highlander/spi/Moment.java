@@ -15,7 +15,7 @@ public record Moment(long at, long leap, long wallMicros) {
         return new Moment(sent.at(), sent.leap(), time.instant().toEpochMilli() * 1000);
     }
 
-    /** The end of a lease that counts from here, as {@link Sent#deadBy} computes it. */
+    /** The end of a lease that counts from this moment, as {@link Sent#deadBy} computes it. */
     public long deadBy(long leaseNanos, long leapNow) {
         return new Sent(at, leap).deadBy(leaseNanos, leapNow);
     }

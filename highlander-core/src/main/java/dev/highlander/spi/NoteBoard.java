@@ -9,15 +9,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** The notes of a lock service: checks them, and knows who listens. The service keeps them. */
+/** The notes of a lock service. This class checks notes and keeps the listeners; the service stores the notes. */
 public final class NoteBoard implements Notes {
     private final BiFunction<String, String, CompletionStage<Boolean>> keeper;
     private final Runnable whenHeard;
     private final Listeners<Map<String, String>> listeners = new Listeners<>();
 
     /**
-     * {@code keeper} gets each id and its text. {@code whenHeard} is run when a listener has come: the service then reads the notes before
-     * it grants what is claimed later, and calls {@link #read}. Both run on any thread, and return at once.
+     * {@code keeper} gets each id and its text. {@code whenHeard} runs when a listener is added. The service must then
+     * call {@link #read} before it grants any later claim. Both run on any thread, and return at once.
      */
     public NoteBoard(BiFunction<String, String, CompletionStage<Boolean>> keeper, Runnable whenHeard) {
         this.keeper = keeper;

@@ -3,7 +3,7 @@ package dev.highlander.spi;
 import dev.highlander.time.Time;
 
 /**
- * The moment before a request is sent. What the request confirms is certain for a lease from here.
+ * The moment before a request is sent. A lock that the request confirms is certain for a lease from this moment.
  *
  * @param at {@link Time#nanos()}
  * @param leap {@link Time#leap()}, read before {@code at}: a sleep between the two then shortens the lease instead of being missed
@@ -15,7 +15,10 @@ public record Sent(long at, long leap) {
         return new Sent(time.nanos(), leap);
     }
 
-    /** The end of a lease that counts from here, less what the machine has slept since, which {@link Time#nanos()} leaves out. */
+    /**
+     * The end of a lease that counts from this moment. Time in which the computer has slept since is subtracted,
+     * because {@link Time#nanos()} leaves it out.
+     */
     public long deadBy(long leaseNanos, long leapNow) {
         return at + leaseNanos - (leapNow - leap);
     }

@@ -5,10 +5,10 @@ package dev.highlander.supervisor;
  * itself and is not restarted. One that a call has terminated does not count.
  */
 public enum AutomaticShutdown {
-    /** Never; then no child may be significant. */
+    /** The supervisor never shuts itself down, so no child may be significant. */
     NEVER,
-    /** When any significant child has ended. */
+    /** The supervisor shuts down when any significant child has ended. */
     ANY,
-    /** When the last significant child that was alive has ended. */
+    /** The supervisor shuts down when the last living significant child has ended. */
     ALL
 }

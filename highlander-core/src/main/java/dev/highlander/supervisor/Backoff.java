@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param max the longest wait, not below {@code first} and at most a day
  */
 public record Backoff(Duration first, Duration max) {
-    /** A second, up to a minute. */
+    /** Waits from a second up to a minute. */
     public static final Backoff DEFAULT = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     public Backoff {

@@ -3,12 +3,12 @@ package dev.highlander.supervisor;
 import java.util.List;
 
 /**
- * How many children there are.
+ * The numbers of children.
  *
- * @param specs all, alive or not
- * @param active those that are alive
- * @param supervisors those with children of their own, alive or not
- * @param workers all others, alive or not
+ * @param specs all children, alive or not
+ * @param active the children that are alive
+ * @param supervisors the children with children of their own, alive or not
+ * @param workers all other children, alive or not
  */
 public record ChildCounts(int specs, int active, int supervisors, int workers) {
     /** Counts these children. */

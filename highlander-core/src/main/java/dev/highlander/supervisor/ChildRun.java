@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * One run of a child, from the beginning of its start to its end. For Highlander's own use: unlike the rest of this package, it can
  * change in any version.
  *
- * <p>The child's own code runs on threads of the child, so that it can't hold up whoever calls this. Only when there is no thread
- * left does the caller's thread run it.
+ * <p>The child's own code runs on threads of the child, so that it can't block the caller. It runs on the caller's
+ * thread only if no new thread is available.
  */
 public final class ChildRun {
     private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
@@ -29,7 +29,7 @@ public final class ChildRun {
     /** How long a child that ends by itself may take before that is logged, and how long its kill may take. */
     private static final long PATIENCE_NANOS = 1_000_000_000L;
 
-    /** Is told, on any thread, what becomes of a run. Every method returns at once. */
+    /** Gets the events of a run, on any thread. Every method must return at once. */
     public interface Listener {
         /** The child has come up. */
         void started();
@@ -40,7 +40,10 @@ public final class ChildRun {
         /** The child has found that something of its own ignores its kill. This may come long before a stop, and comes once. */
         void stuck();
 
-        /** The child was started, but {@link Child#ended} may never tell of its end. Kill it, and take it to run until then. */
+        /**
+         * The child was started, but {@link Child#ended} may never complete. Kill the child, and count it as running
+         * until it ends.
+         */
         void broken(Throwable why);
 
         /** The child could not be asked to end, or could not be killed. */
@@ -63,7 +66,7 @@ public final class ChildRun {
     private @Nullable Consumer<Child> asked;
     private boolean over;
 
-    /** A run that has not begun. */
+    /** Makes a run, which {@link #start} begins. */
     public ChildRun(ChildSpec spec, Time time, Listener listener) {
         this.spec = spec;
         this.time = spec.threadsBy(time);
@@ -79,7 +82,7 @@ public final class ChildRun {
         Time.Fork fork;
         try {
             fork = time.fork(spec.id() + "-start", this::startNow);
-        } catch (Throwable t) { // no thread to be had
+        } catch (Throwable t) { // no thread is available
             end(Exit.notStarted(t));
             return;
         }
@@ -133,7 +136,7 @@ public final class ChildRun {
         }
     }
 
-    /** Stops what a failed start has left running, if anything. The run ends when that is down. */
+    /** Stops the children that a failed start has left running. The run ends when they are down. */
     private void notStarted(Throwable why) {
         Exit exit = Exit.notStarted(why);
         List<Child> left = present();
@@ -151,9 +154,10 @@ public final class ChildRun {
     }
 
     /**
-     * Kills a child that is ending by itself when its grace is over. Supervisors only watch what they have asked to end.
+     * Watches a child that is ending by itself, and kills it when its grace is over. Supervisors watch only children
+     * that they have asked to end.
      *
-     * @param why is logged soon, because the end of the run may never come to tell it
+     * @param why the cause, which is logged soon because the run may never end
      */
     private void watchEnd(Child ending, @Nullable Throwable why) {
         Runnable kill = () -> ask(ending, "-kill", present -> present.kill(StopReason.SHUTDOWN));
@@ -166,7 +170,7 @@ public final class ChildRun {
             timers.at(killAt, kill);
             timers.at(Time.plus(killAt, PATIENCE_NANOS), () -> tell(() -> listener.broken(ignoredKill(why))));
             var unused = ending.ended().whenComplete((exit, broken) -> timers.close());
-        } catch (Throwable t) { // no thread to be had, so nobody could kill it later
+        } catch (Throwable t) { // no thread is available that could kill the child later
             kill.run();
         }
     }
@@ -195,14 +199,15 @@ public final class ChildRun {
         }
         listen(started);
         if (meanwhile != null) {
-            boolean unused = Thread.interrupted(); // it was for the start, which is over
+            boolean unused = Thread.interrupted(); // the interrupt was meant for the start, which is over
             meanwhile.accept(started);
         }
     }
 
     /**
-     * Names a child that the current thread is starting. Call this before the first thread of the child begins, because that
-     * thread may ask at once whose it is. A start that combines several children names each of them.
+     * Registers a child that the current thread is starting. Call this before the child's first thread begins, because
+     * that thread may ask at once which child it belongs to. A start that combines several children registers each of
+     * them.
      */
     public static void announce(Child child) {
         ChildRun run = STARTS.get();
@@ -216,7 +221,7 @@ public final class ChildRun {
         }
     }
 
-    /** Listens to each stage by itself, since the child may run whatever its methods do. */
+    /** Listens to each stage separately, since the child may be running even if one of its methods throws. */
     private void listen(Child started) {
         AtomicReference<@Nullable CompletionStage<Exit>> ended = new AtomicReference<>();
         listen("ended()", () -> ended.set(Objects.requireNonNull(started.ended(), "no stage")));
@@ -225,7 +230,7 @@ public final class ChildRun {
                 "started()",
                 () -> started.started().whenComplete((ok, broken) -> tell("started()", broken, listener::started)));
         CompletionStage<Exit> end = ended.get();
-        if (end != null) { // after the others: what has ended when it is returned has come up first
+        if (end != null) { // last, so that a child that has already ended reports its start first
             listen(
                     "ended()",
                     () -> end.whenComplete((exit, broken) ->
@@ -269,7 +274,10 @@ public final class ChildRun {
         });
     }
 
-    /** Interrupts a start that is under way. A child that it returns all the same runs until it is asked to end. */
+    /**
+     * Interrupts a start that is under way. If the start still returns a child, that child runs until it is asked to
+     * end.
+     */
     public void callOff() {
         Time.Fork present;
         Thread thread;
@@ -286,7 +294,10 @@ public final class ChildRun {
         }
     }
 
-    /** The start never returns, so only what it has started already is still to end. */
+    /**
+     * Handles a start that has called {@link System#exit}. It never returns, so only the children that it has started
+     * are left to end.
+     */
     private void exits(Thread thread) {
         List<Child> left;
         synchronized (this) {
@@ -336,7 +347,7 @@ public final class ChildRun {
         }
         try {
             time.fork(spec.id() + suffix, order);
-        } catch (Throwable t) { // no thread to be had
+        } catch (Throwable t) { // no thread is available
             order.run();
         }
     }
@@ -358,7 +369,7 @@ public final class ChildRun {
         return present == null ? Optional.empty() : present.startedService();
     }
 
-    /** Whether {@code thread} is starting this, or something in it that this waits for. */
+    /** Whether {@code thread} is starting this child, or a child in its tree that the start waits for. */
     boolean isStartedBy(Thread thread) {
         return isStarting(thread)
                 || present().stream()
@@ -371,7 +382,7 @@ public final class ChildRun {
         return thread == starting;
     }
 
-    /** The child, or what its start has announced so far. */
+    /** Returns the child, or the children that its start has announced so far. */
     private synchronized List<Child> present() {
         return child != null ? List.of(child) : List.copyOf(announced);
     }
@@ -384,7 +395,7 @@ public final class ChildRun {
                 owns = owns || one.owns(thread);
             }
             return owns;
-        } catch (Throwable t) { // then nobody can tell; the worst is that a child waits for itself until it is killed
+        } catch (Throwable t) { // at worst, a child waits for itself until it is killed
             return false;
         }
     }

@@ -15,12 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to run and how: an id, a recipe, when to restart it and how to stop it. Immutable: each method that changes a
- * setting returns a new spec.
+ * The description of a child: an id, a recipe, when to restart it and how to stop it. Immutable: each method that
+ * changes a setting returns a new spec.
  *
- * <p>Unless it has {@link #threads} of its own, a child's code runs on daemon threads that are named after it ({@code id}
- * for a task, else {@code id-start}, {@code id-stop}, {@code id-kill}), with the context class loader of the thread that made
- * the spec, wherever and by whomever it is started or stopped.
+ * <p>Without {@link #threads} of its own, a child's code runs on daemon threads that are named after it: {@code id} for
+ * a task, otherwise {@code id-start}, {@code id-stop} and {@code id-kill}. They have the context class loader of the
+ * thread that made the spec, no matter which thread starts or stops the child.
  */
 public final class ChildSpec {
     private final Settings settings;
@@ -111,7 +111,7 @@ public final class ChildSpec {
     }
 
     /**
-     * A supervisor and its children, which may take for ever to stop.
+     * A supervisor and its children. Its stop has no time limit.
      *
      * @throws IllegalArgumentException if a child is significant and the supervisor never shuts itself down
      */
@@ -135,7 +135,7 @@ public final class ChildSpec {
         return with(changed -> changed.shutdown = how);
     }
 
-    /** The same spec with another recipe, for code that wraps a child. No progress is expected of it. */
+    /** Returns a copy with another recipe, for code that wraps a child. The copy expects no progress. */
     @CheckReturnValue
     public ChildSpec start(Start recipe) {
         Objects.requireNonNull(recipe, "start");
@@ -145,7 +145,7 @@ public final class ChildSpec {
         });
     }
 
-    /** The same spec, listed as a child of that type. */
+    /** Returns a copy that is listed as a child of type {@code kind}. */
     @CheckReturnValue
     public ChildSpec type(ChildType kind) {
         Objects.requireNonNull(kind, "type");
@@ -153,8 +153,8 @@ public final class ChildSpec {
     }
 
     /**
-     * The same spec, for a child whose end can shut its supervisor down, as its {@link AutomaticShutdown} says. Not for
-     * one that is always restarted.
+     * Returns a copy whose end can shut its supervisor down; see {@link AutomaticShutdown}. A child that is always
+     * restarted can't be significant.
      */
     @CheckReturnValue
     public ChildSpec significant() {
@@ -162,12 +162,12 @@ public final class ChildSpec {
     }
 
     /**
-     * The same spec, for a child of a singleton that reports progress through its term. If it is silent for {@code
-     * atMost} after the beginning of its start or its latest report, it is stopped and counts as failed. Time in which
-     * this process is frozen does not count if that is more than half of {@code atMost}.
+     * Returns a copy that must report progress through its singleton's term. If the child is silent for {@code atMost}
+     * after the beginning of its start or its latest report, it is stopped and counts as failed. A freeze of this
+     * process does not count if it lasts more than half of {@code atMost}.
      *
-     * @throws IllegalArgumentException if {@code atMost} is not 100 ms to a day, or if the child is not handed a term,
-     *     as those that {@code Highlander.task}, {@code child} and {@code tree} make are
+     * @throws IllegalArgumentException if {@code atMost} is not 100 ms to a day, or if the child is not handed a term.
+     *     {@code Highlander.task}, {@code child} and {@code tree} make children that are handed one
      */
     @CheckReturnValue
     public ChildSpec expectProgress(Duration atMost) {
@@ -185,10 +185,10 @@ public final class ChildSpec {
     }
 
     /**
-     * The same spec, whose own code runs on threads that {@code factory} makes: its start, its stop, its kill, and a
-     * task itself. In a tree, children without a factory of their own use this one too. Supervision has other threads.
-     * The factory must not start the threads itself. So use {@code Thread.ofVirtual().factory()}, and not {@code
-     * Thread::startVirtualThread}.
+     * Returns a copy whose code runs on threads that {@code factory} makes: its start, its stop, its kill, and a task
+     * itself. In a tree, children without a factory of their own use this one too. Supervision has other threads. The
+     * factory must not start the threads itself. So use {@code Thread.ofVirtual().factory()}, and not
+     * {@code Thread::startVirtualThread}.
      */
     @CheckReturnValue
     public ChildSpec threads(ThreadFactory factory) {
@@ -196,7 +196,7 @@ public final class ChildSpec {
         return with(changed -> changed.threads = factory);
     }
 
-    /** The same clock, but its forks are threads of this child. The starter of the child uses it. */
+    /** Returns a view of {@code time} whose forks are threads of this child. The starter of the child uses it. */
     public Time threadsBy(Time time) {
         return ChildThreads.of(Objects.requireNonNull(time, "time"), settings.threads, settings.loader);
     }

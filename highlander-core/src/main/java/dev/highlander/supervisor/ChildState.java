@@ -4,56 +4,56 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link SupervisorMachine} knows of one child. Only the machine writes to it. */
+/** The state of one child in a {@link SupervisorMachine}. Only the machine writes to it. */
 final class ChildState {
     /** The phase of a child. */
     enum Phase {
-        /** Nothing of it runs. */
+        /** Nothing of the child runs. */
         ABSENT,
         STARTING,
         RUNNING,
-        /** It was asked to end, and has not yet. */
+        /** The child was asked to end, and has not ended yet. */
         STOPPING,
-        /** It has ignored its kill. */
+        /** The child has ignored its kill. */
         STUCK
     }
 
     /**
      * The part of a spec that the machine needs.
      *
-     * @param slot what the runner calls it
+     * @param slot the number by which the runner knows the child
      * @param graceNanos how long a stop may take before the kill
      */
     record Traits(int slot, String id, ChildType type, Restart restart, long graceNanos, boolean significant) {}
 
     final Traits traits;
     Phase phase = Phase.ABSENT;
-    /** It is to be started when its turn comes. */
+    /** The child is to be started when its turn comes. */
     boolean wanted;
-    /** It is to be stopped when its turn comes, or is being stopped. */
+    /** The child is to be stopped when its turn comes, or is being stopped. */
     boolean doomed;
-    /** It has not been started since the supervisor began. */
+    /** The child has not been started since the supervisor began. */
     boolean initial;
-    /** It is listed only if its first start succeeds. */
+    /** The child is listed only if its first start succeeds. */
     boolean onTrial;
-    /** It has ended or could not be started, and has not come up since. */
+    /** The child has ended or could not be started, and has not come up since. */
     boolean restarting;
     /** The earliest time of its next start. */
     long notBefore;
 
-    // For the backoff.
+    // The backoff needs these.
     long upSince;
     int inARow;
 
-    // Of the present stop.
+    // The state of the present stop.
     long killAt;
     long shareEnds;
     boolean killed;
 
-    /** It has said that something of its own is stuck. */
+    /** The child has reported that something of its own is stuck. */
     boolean foundStuck;
 
-    /** Why it can't be looked after. */
+    /** The reason why the child can't be supervised. */
     @Nullable
     Throwable broken;
 
@@ -71,7 +71,7 @@ final class ChildState {
         return phase != Phase.ABSENT;
     }
 
-    /** Whether its time to be started has not come yet. */
+    /** Whether the child's start is not due yet. */
     boolean waits(long now) {
         return wanted && !isPresent() && notBefore > now;
     }

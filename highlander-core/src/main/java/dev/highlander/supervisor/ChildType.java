@@ -1,9 +1,9 @@
 package dev.highlander.supervisor;
 
-/** Whether a child does work or looks after children of its own. */
+/** The role of a child: it does work, or supervises children of its own. */
 public enum ChildType {
-    /** It does work. */
+    /** The child does work. */
     WORKER,
-    /** It looks after children of its own: a tree, or the wrapper around a singleton. */
+    /** The child supervises children of its own: it is a tree, or the wrapper around a singleton. */
     SUPERVISOR
 }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * An operating-system command as a recipe for children. Immutable.
  *
  * <p>The child has ended when the command and all its descendants that were known at its stop are gone. A process that
- * has left the tree before is not found, and a command outlives this process when that is killed: for both, run it under
- * the {@code highlander} command line.
+ * has left the tree earlier is not found, and the command outlives this JVM if the JVM is killed. The
+ * {@code highlander} command line handles both cases.
  */
 public final class Command implements Start {
     private final List<String> words;
@@ -40,7 +40,10 @@ public final class Command implements Start {
         this.silent = silent;
     }
 
-    /** The program and its arguments; no shell reads them. It shares the standard streams of this process. */
+    /**
+     * Makes a command from a program and its arguments, which no shell reads. It shares the standard streams of this
+     * process.
+     */
     public static Command of(String... words) {
         if (words.length == 0 || words[0].isEmpty()) {
             throw new IllegalArgumentException("The command is empty. Give a program, then its arguments.");
@@ -54,7 +57,7 @@ public final class Command implements Start {
         return new Command(List.of(words), Map.of(), Set.of(), null, false);
     }
 
-    /** With a variable added to the environment, which else is that of this process. */
+    /** Returns a copy with one more environment variable. The command inherits all others from this process. */
     @CheckReturnValue
     public Command environment(String name, String value) {
         Map<String, String> more = new HashMap<>(environment);
@@ -62,7 +65,7 @@ public final class Command implements Start {
         return new Command(words, Map.copyOf(more), without, directory, silent);
     }
 
-    /** Without these variables of this process, such as those with secrets of its own. */
+    /** Returns a copy that does not inherit these variables, such as secrets of this process. */
     @CheckReturnValue
     public Command withoutEnvironment(Set<String> names) {
         Set<String> fewer = new HashSet<>(without);
@@ -72,13 +75,13 @@ public final class Command implements Start {
         return new Command(words, Map.copyOf(rest), Set.copyOf(fewer), directory, silent);
     }
 
-    /** In another working directory than this process. */
+    /** Returns a copy that runs in the working directory {@code where}. */
     @CheckReturnValue
     public Command directory(Path where) {
         return new Command(words, environment, without, where, silent);
     }
 
-    /** Without output and input, instead of with the streams of this process. */
+    /** Returns a copy without input and output. By default, a command shares the streams of this process. */
     @CheckReturnValue
     public Command silent() {
         return new Command(words, environment, without, directory, true);

@@ -6,7 +6,7 @@ public final class CommandFailedException extends Exception {
 
     private final int status;
 
-    /** For a child of your own that is a command. */
+    /** Makes the failure of a command, for a child of your own that runs one. */
     public CommandFailedException(String command, int status) {
         super("The command " + command + " ended with exit status " + status
                 + (status > 128 ? " (signal " + (status - 128) + ")." : "."));

@@ -8,22 +8,22 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a child ended.
+ * The way in which a child ended.
  *
- * @param kind in a word
- * @param cause what it died of, when it failed
- * @param status the exit status, when it was a command: 128 + n when signal n ended it
+ * @param kind the kind of end
+ * @param cause the error, if the child failed
+ * @param status the exit status of a command: 128 + n if signal n ended it
  */
 public record Exit(Kind kind, Optional<Throwable> cause, OptionalInt status) {
-    /** How a child ended, in a word. */
+    /** The kinds of end. */
     public enum Kind {
-        /** By itself, with nothing wrong. */
+        /** The child ended by itself, without an error. */
         COMPLETED,
-        /** By itself, with an error. */
+        /** The child ended by itself, with an error. */
         FAILED,
-        /** It never came to run: its start failed. */
+        /** The child never ran, because its start failed. */
         NOT_STARTED,
-        /** Because it was asked to. */
+        /** The child ended because it was asked to. */
         STOPPED
     }
 
@@ -64,7 +64,7 @@ public record Exit(Kind kind, Optional<Throwable> cause, OptionalInt status) {
                                 "The child's ended() completed with null. Complete it with an Exit.")));
     }
 
-    /** The same end, with an error that occurred during it. */
+    /** Returns a copy with an error that occurred during the end. */
     @CheckReturnValue
     public Exit because(Throwable why) {
         return new Exit(kind, Optional.of(why), status);

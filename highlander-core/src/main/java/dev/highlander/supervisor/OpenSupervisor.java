@@ -55,7 +55,7 @@ final class OpenSupervisor implements Supervisor {
         runner.awaitOver();
     }
 
-    /** An answer is thrown with the caller's stack, since that is where the mistake is. */
+    /** Waits for an answer. A refusal is thrown with the caller's stack, since the mistake is there. */
     private static void await(CompletableFuture<Void> answer) throws InterruptedException {
         try {
             answer.get();

@@ -42,11 +42,11 @@ final class OpenSupervisors {
         try {
             boolean unused = Runtime.getRuntime().removeShutdownHook(HOOK);
         } catch (IllegalStateException e) {
-            // It runs.
+            // The hook is already running.
         }
     }
 
-    /** One after the other, the latest first, as nested try statements would: a later one may need an earlier one. */
+    /** Closes the supervisors one by one, the latest first, because a later one may need an earlier one. */
     static void closeAll() {
         List<SupervisorRunner> latestFirst;
         synchronized (OPEN) {

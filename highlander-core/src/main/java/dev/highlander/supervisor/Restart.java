@@ -1,12 +1,12 @@
 package dev.highlander.supervisor;
 
-/** When a child that ended by itself is started again; OTP says permanent, transient and temporary. */
+/** Says whether a child that ended by itself is started again. OTP calls these permanent, transient and temporary. */
 public enum Restart {
-    /** Whenever it ends. */
+    /** The child is restarted whenever it ends. */
     ALWAYS,
-    /** When it ends with an error. */
+    /** The child is restarted when it ends with an error. */
     ON_FAILURE,
-    /** Never. */
+    /** The child is never restarted. */
     NEVER;
 
     /** Whether a child that ended this way by itself is started again. */

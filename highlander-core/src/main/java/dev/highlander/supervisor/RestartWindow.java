@@ -12,13 +12,13 @@ public final class RestartWindow {
     private final long lengthNanos;
     private final Deque<Long> restarts = new ArrayDeque<>();
 
-    /** For {@code most} restarts within {@code lengthNanos}. */
+    /** Makes a window that allows {@code most} restarts within {@code lengthNanos}. */
     public RestartWindow(int most, long lengthNanos) {
         this.most = most;
         this.lengthNanos = lengthNanos;
     }
 
-    /** Counts one more, at {@code now} in nanoseconds, and returns whether these are too many. */
+    /** Counts a restart at {@code now}, in nanoseconds. Returns whether the limit is exceeded. */
     public boolean isOneTooMany(long now) {
         restarts.addLast(now);
         while (restarts.getFirst() < now - lengthNanos) {

@@ -6,22 +6,22 @@ import java.util.concurrent.CompletionStage;
 /**
  * Something that is started, works on threads of its own, and is stopped later.
  *
- * @param <S> what was started
+ * @param <S> the object that {@link #start} returns
  */
 public interface Service<S> {
-    /** Starts it and returns when it works; may block, and is interrupted when it has to give up. */
+    /** Starts the service, and returns when it works. May block, and is interrupted when the start is called off. */
     S start() throws Exception;
 
     /**
-     * Stops it; may block, and is interrupted when its grace is over. When this returns or throws, nothing of the
-     * service may run any more, because another node may start it then. An exception after the interrupt means the
+     * Stops the service. May block, and is interrupted when its grace is over. When this returns or throws, nothing of
+     * the service may run any more, because another node may start it then. An exception after the interrupt means the
      * opposite: the child counts as stuck.
      */
     void stop(S started, StopReason why) throws Exception;
 
     /**
-     * Completes when it dies by itself: normally, or with the cause of its death. By default, a service counts as alive
-     * until it is stopped.
+     * Completes when the service dies by itself: normally, or with the cause of its death. By default, a service counts
+     * as alive until it is stopped.
      */
     default CompletionStage<?> ended(S started) {
         return new CompletableFuture<>();

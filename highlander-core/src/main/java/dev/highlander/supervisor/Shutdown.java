@@ -4,7 +4,7 @@ import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.Objects;
 
-/** How long a child that is asked to end may take before it is killed. */
+/** The time that a child may take to end before it is killed. */
 public final class Shutdown {
     private static final Shutdown KILL = new Shutdown(0);
     private static final Shutdown FOR_EVER = new Shutdown(Long.MAX_VALUE);
@@ -18,12 +18,12 @@ public final class Shutdown {
         this.nanos = nanos;
     }
 
-    /** Killed at once. */
+    /** Kills the child at once. */
     public static Shutdown kill() {
         return KILL;
     }
 
-    /** Killed after {@code grace}, which is more than zero and at most a day. */
+    /** Kills the child after {@code grace}, which is more than zero and at most a day. */
     public static Shutdown grace(Duration grace) {
         Objects.requireNonNull(grace, "grace");
         if (grace.isNegative() || grace.isZero() || grace.compareTo(Duration.ofDays(1)) > 0) {
@@ -34,7 +34,7 @@ public final class Shutdown {
         return new Shutdown(grace.toNanos());
     }
 
-    /** Never killed, except when the key is lost: then no child may outlive the lease. */
+    /** Never kills the child, unless its key is lost: no child may outlive the lease. */
     public static Shutdown forEver() {
         return FOR_EVER;
     }

@@ -6,15 +6,15 @@ import dev.highlander.time.Time;
 @FunctionalInterface
 public interface Start {
     /**
-     * Starts a child and returns when it runs; may block, and is interrupted when the start is called off. A child that
-     * is returned all the same is stopped.
+     * Starts a child, and returns when it runs. May block, and is interrupted when the start is called off. If it still
+     * returns a child then, that child is stopped.
      *
-     * <p>If this throws, nothing of the child may run any more, because another node may start it then. Children of this
-     * package's own recipes that it has started are stopped first.
+     * <p>If this throws, nothing of the child may run any more, because another node may start it then. If it has
+     * started children from this package's own recipes, they are stopped first.
      */
     Child start() throws Exception;
 
-    /** The same, for a recipe whose children need the clock. The times at which they will be killed refer to it. */
+    /** Starts a child that needs the clock. The times at which the child will be killed refer to {@code time}. */
     default Child start(Time time) throws Exception {
         return start();
     }

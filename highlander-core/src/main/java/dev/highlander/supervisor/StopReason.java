@@ -1,6 +1,6 @@
 package dev.highlander.supervisor;
 
-/** Why a child is asked to end. */
+/** The reason why a child is asked to end. */
 public enum StopReason {
     /** Its singleton or supervisor is being closed. */
     SHUTDOWN,
@@ -10,6 +10,6 @@ public enum StopReason {
     CONFLICT,
     /** Its node stands aside for another. */
     YIELDED,
-    /** It has reported no progress for too long. */
+    /** The child has reported no progress for too long. */
     NO_PROGRESS
 }

@@ -2,7 +2,7 @@ package dev.highlander.supervisor;
 
 /** The children that are restarted together with one that has ended by itself. */
 enum Strategy {
-    /** Nobody. */
+    /** No other child. */
     ONE_FOR_ONE,
     /** All other children. */
     ONE_FOR_ALL,

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Children that are looked after: started in order, restarted when they end, stopped in reverse.
+ * Supervises children: starts them in order, restarts them when they end, and stops them in reverse.
  *
  * <p>Methods may be called from any thread. A method that waits throws {@link InterruptedException} if its thread is
  * interrupted. The supervisor still does what it was asked for.
@@ -26,8 +26,8 @@ public interface Supervisor extends AutoCloseable {
     }
 
     /**
-     * Closes all supervisors that the shutdown hook of the JVM would close, one after the other, the latest first, and
-     * waits; for a shutdown hook that has something to do after that.
+     * Closes all supervisors that the JVM's shutdown hook would close, one by one and the latest first, and waits. Use
+     * it in a shutdown hook that has more to do afterwards.
      */
     static void closeAll() {
         OpenSupervisors.closeAll();
@@ -36,23 +36,23 @@ public interface Supervisor extends AutoCloseable {
     /** All children that have not been deleted, in the order of starting. */
     List<ChildInfo> whichChildren();
 
-    /** How many children there are. */
+    /** Counts the children. */
     ChildCounts countChildren();
 
     /**
      * Starts one more child, the last in the order, and returns when it has been started.
      *
      * @throws StartFailedException if it could not be started; then it is not a child
-     * @throws KillIgnoredException if it was started but can't be looked after; it is listed for as long as it may run
-     * @throws IllegalArgumentException if a child has that id, alive or not
+     * @throws KillIgnoredException if it was started but can't be supervised; it is listed for as long as it may run
+     * @throws IllegalArgumentException if a child has the same id, alive or not
      * @throws IllegalStateException if this supervisor is ending or has ended, or is called by the start of one of its
      *     children, which would wait for itself
      */
     void add(ChildSpec child) throws InterruptedException;
 
     /**
-     * Stops a child, and returns when it has ended. It stays listed, and can be restarted or deleted, unless it is one that
-     * is never restarted. Does nothing to one that does not run; it is not restarted if that was about to happen.
+     * Stops a child, and returns when it has ended. The child stays listed, and can be restarted or deleted, unless its
+     * spec says {@link Restart#NEVER}. For a child that does not run, this only cancels a pending restart.
      *
      * @throws KillIgnoredException if it has ignored its kill
      * @throws IllegalArgumentException if there is no such child
@@ -61,11 +61,11 @@ public interface Supervisor extends AutoCloseable {
     void terminate(String id) throws InterruptedException;
 
     /**
-     * Starts a child that does not run, and returns when it has been started. One that {@linkplain SupervisorSpec#backoff
-     * waits} for its restart waits no longer.
+     * Starts a child that does not run, and returns when it has been started. A child that
+     * {@linkplain SupervisorSpec#backoff waits} for its restart waits no longer.
      *
      * @throws StartFailedException if it could not be started; it stays listed
-     * @throws KillIgnoredException if it was started but can't be looked after
+     * @throws KillIgnoredException if it was started but can't be supervised
      * @throws IllegalArgumentException if there is no such child
      * @throws IllegalStateException if it runs or is just being restarted, or this supervisor is ending or has ended, or
      *     is called by the start of one of its children, which would wait for itself
@@ -81,14 +81,14 @@ public interface Supervisor extends AutoCloseable {
     void delete(String id) throws InterruptedException;
 
     /**
-     * Completes when no child runs and none will: stopped when it was closed, completed when it shut itself down, failed when
-     * it gave up.
+     * Completes when no child runs and none will. The exit is STOPPED after a close, COMPLETED after an automatic
+     * shutdown, and FAILED if the supervisor gave up.
      */
     CompletionStage<Exit> ended();
 
     /**
-     * Stops all children, the last one first. Idempotent. Waits until they have ended, and leaves the thread's interrupt flag
-     * as it was; called by a child, only asks for it.
+     * Stops all children, the last one first. Idempotent. Waits until they have ended, and leaves the thread's
+     * interrupt flag as it was. If a child calls this, it begins the stop and does not wait.
      *
      * @throws KillIgnoredException if children have ignored their kill, and all others have ended
      */

@@ -68,17 +68,17 @@ class SupervisorMachine {
         /** The child will not be started again. */
         record Forget(int slot) implements Action {}
 
-        /** For the log: the child has failed. */
+        /** Logs that the child has failed. */
         record Failed(String id, Exit exit) implements Action {}
 
-        /** For the log: the child was asked to end, and ended with an error. */
+        /** Logs that the child was asked to end, and ended with an error. */
         record StoppedWith(String id, Throwable cause) implements Action {}
 
         record Stuck(String id) implements Action {}
 
         record Broken(String id, Throwable why) implements Action {}
 
-        /** For the log: {@code killed} if the child had been killed by then. */
+        /** Logs that the child could not be asked to end. {@code killed} tells whether it had been killed by then. */
         record NotAsked(String id, boolean killed, Throwable why) implements Action {}
 
         record Answer(long call, @Nullable RuntimeException refusal) implements Action {}
@@ -93,7 +93,7 @@ class SupervisorMachine {
     }
 
     /**
-     * How children are supervised.
+     * The settings of one supervisor.
      *
      * @param backoff the waits before restarts; null for none
      * @param random numbers in [0, 1), for the jitter of the waits
@@ -125,7 +125,7 @@ class SupervisorMachine {
     private long latest;
     private Mode mode = Mode.STARTING;
 
-    // Of the stop of the whole.
+    // The state of the supervisor's own stop.
     private Exit result = Exit.stopped();
     private StopReason reason = StopReason.SHUTDOWN;
     private long killBy = NEVER;
@@ -174,7 +174,7 @@ class SupervisorMachine {
         return List.copyOf(out);
     }
 
-    /** When the next {@link Event.Tick} is due, if no other event comes first. */
+    /** The time of the next {@link Event.Tick}, if no other event comes first. */
     long wakeAt() {
         long earliest = NEVER;
         for (ChildState child : children) {
@@ -187,7 +187,7 @@ class SupervisorMachine {
         return earliest;
     }
 
-    /** In the order of starting. */
+    /** Lists the children in the order of starting. */
     List<ChildInfo> children() {
         return children.all(child -> !child.onTrial || child.phase == Phase.STUCK).stream()
                 .map(ChildState::info)
@@ -316,7 +316,10 @@ class SupervisorMachine {
         };
     }
 
-    /** The time of the restart. It is not before that of children that this one needs, which may be waiting as well. */
+    /**
+     * The time of the restart. It is not before the restart of the children that this one needs, which may be waiting
+     * too.
+     */
     private long notBefore(ChildState cause, long now) {
         long wait = backoff(cause, now);
         long notBefore = wait == 0 ? now : plus(now, wait);
@@ -343,7 +346,10 @@ class SupervisorMachine {
         return backoff.nanos(cause.inARow++, policy.random.getAsDouble());
     }
 
-    /** A temporary child is stopped with the others, and not started again; nor is one that a call has terminated. */
+    /**
+     * Restarts a sibling together with a failed child. A temporary or terminated sibling is stopped, but not started
+     * again.
+     */
     void restartWith(ChildState other, long notBefore) {
         boolean stays = other.stopCalls.isEmpty() && (!other.isTemporary() || other.startCall != null || other.initial);
         if (other.isPresent()) {
@@ -488,7 +494,7 @@ class SupervisorMachine {
         return child.isPresent() || child.wanted;
     }
 
-    /** Does what is due by now. */
+    /** Takes the steps that are due by now. */
     private void watch(long now) {
         for (ChildState child : children) {
             if (child.phase == Phase.STOPPING && !child.killed && now >= child.killAt) {
@@ -535,7 +541,7 @@ class SupervisorMachine {
         }
     }
 
-    /** Kills a child that could not be asked to end: it might never hear of it otherwise. */
+    /** Kills a child that could not be asked to end, because it might never stop otherwise. */
     private void notAsked(Event.NotAsked event, long now) {
         ChildState child = children.at(event.slot);
         if (child != null && child.phase == Phase.STOPPING) {

@@ -17,7 +17,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link SupervisorMachine}: tells it what happens, and carries out its actions.
+ * Runs a {@link SupervisorMachine}: passes events to it, and carries out its actions.
  *
  * <p>All actions are carried out on one agenda, and return at once. Code that may block, such as a child's, has a
  * thread of its own.
@@ -91,7 +91,7 @@ final class SupervisorRunner implements Child {
         return call(number -> new Event.Restart(number, id));
     }
 
-    /** Children are started one after the other. */
+    /** Refuses a caller that is being started. Children start one after the other, so it would wait for itself. */
     private void refuseWhoIsBeingStarted() {
         if (isStartedBy(Thread.currentThread())) {
             throw new IllegalStateException("Supervisor " + spec.name()
@@ -104,7 +104,7 @@ final class SupervisorRunner implements Child {
         return runs.values().stream().anyMatch(run -> run.isStartedBy(thread));
     }
 
-    /** Completes when what was asked for is done, or was refused. */
+    /** Sends a call to the machine. The result completes when the call is done or refused. */
     CompletableFuture<Void> call(LongFunction<Event> event) {
         if (decisions.isCurrent()) {
             throw new IllegalStateException("Supervisor " + spec.name()
@@ -115,7 +115,7 @@ final class SupervisorRunner implements Child {
         calls.put(number, answer);
         tell(event.apply(number));
         if (over.isDone()) {
-            refuse(number); // the agenda may have been closed before it was given this
+            refuse(number); // the agenda may have closed before it got the event
         }
         return answer;
     }
@@ -156,7 +156,7 @@ final class SupervisorRunner implements Child {
         return over.minimalCompletionStage();
     }
 
-    /** The same, but what depends on it can't hold up the agenda. */
+    /** Like {@link #ended}, but dependent actions run on a thread of their own, so they can't block the agenda. */
     CompletionStage<Exit> endedForUsers() {
         return over.thenApplyAsync(exit -> exit, work -> time.fork(spec.name() + "-ended", work))
                 .minimalCompletionStage();
@@ -195,12 +195,12 @@ final class SupervisorRunner implements Child {
     }
 
     /**
-     * Waits, whether interrupted or not, since children must not be left behind because their closer is in a hurry; but not
-     * in a thread that would wait for itself.
+     * Waits for the end, even if interrupted, because children must not be left behind. Returns at once on a thread
+     * that would wait for itself.
      */
     void awaitOver() {
         boolean interrupted = false;
-        // Asked again after an interrupt: who closes may be a child that has only just begun, and is not known yet.
+        // Check again after an interrupt: the caller may be a child that has just begun and was not known before.
         while (!over.isDone() && !stuck.isDone() && !owns(Thread.currentThread())) {
             try {
                 CompletableFuture.anyOf(over, stuck).get();
@@ -233,7 +233,7 @@ final class SupervisorRunner implements Child {
                 try {
                     perform(action);
                 } catch (Throwable t) {
-                    journal.notCarriedOut(action, t); // the rest must be done all the same
+                    journal.notCarriedOut(action, t); // the remaining actions must still run
                 }
             }
         } finally {
@@ -288,12 +288,15 @@ final class SupervisorRunner implements Child {
         run.start();
     }
 
-    /** The machine has named no other slots than those it was given, and stops only what it has started. */
+    /**
+     * The slot always exists: the machine names only slots that it was given, and stops only children that it has
+     * started.
+     */
     private static <T> T known(Map<Integer, T> bySlot, int slot) {
         return Objects.requireNonNull(bySlot.get(slot));
     }
 
-    /** Tells the machine what becomes of a child. */
+    /** Passes the events of a child to the machine. */
     private final class News implements ChildRun.Listener {
         private final int slot;
 

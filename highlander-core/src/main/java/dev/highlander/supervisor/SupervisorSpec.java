@@ -17,8 +17,8 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a supervisor looks after and how. Immutable: each method that changes a setting returns a new spec, and each
- * start makes another supervisor.
+ * The description of a supervisor: its children and its settings. Immutable: each method that changes a setting returns
+ * a new spec, and each start makes another supervisor.
  */
 public final class SupervisorSpec {
     private static final Duration LONGEST = Duration.ofDays(1);
@@ -95,7 +95,9 @@ public final class SupervisorSpec {
         });
     }
 
-    /** Shuts itself down when children that are {@linkplain ChildSpec#significant() significant} have ended. */
+    /**
+     * Makes the supervisor shut itself down when {@linkplain ChildSpec#significant() significant} children have ended.
+     */
     @CheckReturnValue
     public SupervisorSpec automaticShutdown(AutomaticShutdown when) {
         Objects.requireNonNull(when, "when");
@@ -103,10 +105,12 @@ public final class SupervisorSpec {
     }
 
     /**
-     * Waits before it restarts a child; without this it restarts at once. The waits of each child grow while it keeps
-     * ending, and begin anew once it has run for the longest. Those that are restarted with it wait with it; the others do
-     * not. Restarts count towards {@link #maxRestarts} when the child ends, so give that a window that is long enough to
-     * hold the waits, or it will never give up.
+     * Makes the supervisor wait before it restarts a child. By default it restarts at once. A child's waits grow while
+     * it keeps ending, and begin anew once it has run for the longest wait. Siblings that are restarted with it wait
+     * too.
+     *
+     * <p>A restart counts towards {@link #maxRestarts} when the child ends. Choose a window that is long enough for the
+     * waits, or the supervisor never gives up.
      */
     @CheckReturnValue
     public SupervisorSpec backoff(Backoff waits) {
@@ -114,7 +118,7 @@ public final class SupervisorSpec {
         return with(changed -> changed.backoff = waits);
     }
 
-    /** Sets its name for the log, errors and threads. */
+    /** Sets the supervisor's name for the log, errors and threads. */
     @CheckReturnValue
     public SupervisorSpec name(String what) {
         Objects.requireNonNull(what, "name");
@@ -133,15 +137,15 @@ public final class SupervisorSpec {
     }
 
     /**
-     * Leaves out the JVM shutdown hook. It closes all supervisors that were {@linkplain #start() started}, one after
-     * the other, the latest first. Use this in an application or a framework that has its own order of closing.
+     * Leaves out the JVM shutdown hook. The hook closes all supervisors that were {@linkplain #start() started}, one
+     * after the other, the latest first. Use this in an application or a framework that has its own order of closing.
      */
     @CheckReturnValue
     public SupervisorSpec withoutShutdownHook() {
         return with(changed -> changed.closedByShutdownHook = false);
     }
 
-    /** Replaces the numbers in [0, 1) for the jitter of the backoff, and what makes the decisions. For tests. */
+    /** Replaces the numbers in [0, 1) for the jitter of the backoff, and the machine. Tests use this. */
     SupervisorSpec wiring(DoubleSupplier random, BiFunction<Policy, Collection<Traits>, SupervisorMachine> machines) {
         return with(changed -> {
             changed.random = random;
@@ -152,7 +156,7 @@ public final class SupervisorSpec {
     /**
      * Starts the children in order, and returns when all have been started.
      *
-     * @throws StartFailedException if one could not be started; those before it have been stopped, in reverse
+     * @throws StartFailedException if a child could not be started; the earlier children have been stopped, in reverse
      * @throws InterruptedException if the thread was interrupted; all have been stopped then
      * @throws KillIgnoredException if either happened, and a child has ignored its kill
      * @throws IllegalArgumentException if a child is significant and this supervisor never shuts itself down

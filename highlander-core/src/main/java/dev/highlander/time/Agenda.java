@@ -8,22 +8,27 @@ package dev.highlander.time;
  * exception handler, and the agenda goes on.
  */
 public interface Agenda extends AutoCloseable {
-    /** Does {@code work} soon, after what was given before; ignored once closed. From any thread. */
+    /**
+     * Runs {@code work} soon, after the work that was given before. Does nothing once closed. Any thread may call this.
+     */
     void execute(Runnable work);
 
-    /** Does {@code work} when {@link Time#nanos()} has reached {@code nanos}; ignored once closed. From any thread. */
+    /**
+     * Runs {@code work} when {@link Time#nanos()} has reached {@code nanos}. Does nothing once closed. Any thread may
+     * call this.
+     */
     Timer at(long nanos, Runnable work);
 
     /** Whether the calling thread is doing this agenda's work. */
     boolean isCurrent();
 
-    /** Drops what is still to be done and ends the thread, without waiting for it; idempotent. */
+    /** Drops the queued work and ends the thread, without waiting for it. Idempotent. */
     @Override
     void close();
 
     /** Work that waits for its time. */
     interface Timer {
-        /** Takes the work off the agenda if it has not begun; from any thread. */
+        /** Takes the work off the agenda if it has not begun. Any thread may call this. */
         void cancel();
     }
 }

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tells a step of the wall clock from a suspend. The boot clock goes on while the machine is suspended, and nobody can set it.
- * Without a boot clock, every leap counts as a suspend.
+ * Distinguishes a step of the wall clock from a suspend. The boot clock goes on while the machine is suspended, and
+ * nobody can set it. Without a boot clock, every leap counts as a suspend.
  */
 final class BootClock {
     private static final String UPTIME = "/proc/uptime";
@@ -20,7 +20,7 @@ final class BootClock {
 
     private final LongSupplier monotonic;
     private final Supplier<OptionalLong> boot;
-    /** The least that the boot clock was ahead of the monotonic clock at the last reading. */
+    /** A lower bound for the lead of the boot clock over the monotonic clock, at the last reading. */
     private OptionalLong ahead = OptionalLong.empty();
 
     private long explained;
@@ -47,7 +47,7 @@ final class BootClock {
         return steps;
     }
 
-    /** The most that the machine can have slept since the last call. */
+    /** An upper bound for the time that the computer has slept since the last call. */
     private long longestSleep() {
         OptionalLong before = ahead;
         long earlier = monotonic.getAsLong();
@@ -61,7 +61,10 @@ final class BootClock {
                 : Math.max(0, read.getAsLong() + GRAIN_NANOS - earlier - before.getAsLong());
     }
 
-    /** LXC mounts a file of its own there. That file is coarser, and a read can block, which would delay a stop. */
+    /**
+     * Whether the kernel serves the uptime file. LXC mounts its own, which is coarser and can block a read, and so
+     * delay a stop.
+     */
     private static boolean isServedByKernel() {
         try {
             Path file = Path.of(UPTIME);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * thread, when it completes a future.
  */
 final class JdkDelays {
-    /** The common pool may be busy. A leak is better than a start that hangs. */
+    /** The longest wait for the common pool, which may be busy. A leak is better than a start that hangs. */
     private static final long PATIENCE_MILLIS = 1000;
 
     private JdkDelays() {}

@@ -1,7 +1,7 @@
 package dev.highlander.time;
 
 /**
- * Adds up how far the wall clock jumps ahead of the monotonic clock from one look to the next.
+ * Adds up how far the wall clock jumps ahead of the monotonic clock from one reading to the next.
  *
  * <p>Differences below {@link #NOISE_NANOS} are the wall clock's grain, scheduling between two readings, or slewing; they are
  * not counted, or they would add up.
@@ -14,10 +14,10 @@ final class LeapDetector {
     private long lastWall;
     private long total;
 
-    /** The sum of all jumps so far, this look included; both arguments in nanoseconds. */
+    /** Records a reading of both clocks in nanoseconds, and returns the sum of all jumps so far. */
     synchronized long observe(long monotonic, long wall) {
         if (looked && monotonic < lastMonotonic) {
-            return total; // read before a look that another thread has finished meanwhile
+            return total; // another thread has recorded a later reading meanwhile
         }
         long jump = (wall - lastWall) - (monotonic - lastMonotonic);
         if (looked && jump > NOISE_NANOS) {

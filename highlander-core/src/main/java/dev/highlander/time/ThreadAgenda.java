@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An agenda on a daemon thread of its own.
  *
- * <p>It watches deadlines, and a child may exhaust the heap that all share. That neither ends the thread nor loses
- * work: adding work is repeated until there is memory.
+ * <p>The thread watches deadlines, so it must survive a child that exhausts the heap. A full heap neither ends the
+ * thread nor loses work: adding work is repeated until there is memory.
  */
 final class ThreadAgenda implements Agenda, Runnable {
     private final Time time;
@@ -121,12 +121,12 @@ final class ThreadAgenda implements Agenda, Runnable {
         }
     }
 
-    /** Neither a broken piece of work nor a broken handler may end this. */
+    /** Reports a failure. Neither broken work nor a broken handler may end the thread. */
     private void report(Throwable broken) {
         try {
             thread.getUncaughtExceptionHandler().uncaughtException(thread, broken);
         } catch (Throwable ignored) {
-            // Nobody is left to be told; the same as the JVM does for a thread's last words.
+            // Nobody is left to tell. The JVM also ignores an exception from a thread's handler.
         }
     }
 
@@ -153,7 +153,7 @@ final class ThreadAgenda implements Agenda, Runnable {
         }
     }
 
-    /** Woken early or for nothing, the caller looks again. */
+    /** Waits for work or a timer. It may return early, so the caller checks again. */
     @SuppressWarnings("WaitNotInLoop")
     private void await(long nanos) {
         try {

@@ -5,10 +5,10 @@ import java.time.Instant;
 /**
  * The clocks and threads of one process, as an argument.
  *
- * <p>Durations are measured on {@link #nanos()} alone. The wall clock is for people to read, and for one more thing:
- * most machines stop their monotonic clock while suspended, so {@link #leap()} tells how far the wall clock has jumped
- * ahead of it. Subtract the leap from the deadline of a lease. Do not shorten a wait by it, because the wall clock also
- * jumps when somebody sets it.
+ * <p>Durations are measured on {@link #nanos()} alone. The wall clock is for people to read, and for detecting a
+ * suspend. Most machines stop their monotonic clock while suspended, so {@link #leap()} tells how far the wall clock
+ * has jumped ahead of it. Subtract the leap from the deadline of a lease. Do not shorten a wait by it, because the wall
+ * clock also jumps when somebody sets it.
  *
  * <p>All methods may be called from any thread and return at once.
  */
@@ -19,14 +19,14 @@ public interface Time {
     }
 
     /**
-     * Monotonic time in nanoseconds since an arbitrary start: never negative and never wrapping, so that instants may be
-     * compared with {@code <} and {@link Long#MAX_VALUE} means "never".
+     * Monotonic time in nanoseconds since an arbitrary start. It is never negative and never wraps. So instants may be
+     * compared with {@code <}, and {@link Long#MAX_VALUE} means "never".
      */
     long nanos();
 
     /**
-     * How many nanoseconds the wall clock has run ahead of {@link #nanos()} in jumps so far: never falls. It grows when a
-     * suspended machine resumes, and when somebody sets the clock forward.
+     * The sum of the jumps by which the wall clock has run ahead of {@link #nanos()}, in nanoseconds. It never falls.
+     * It grows when a suspended machine resumes, and when somebody sets the clock forward.
      */
     long leap();
 
@@ -41,10 +41,10 @@ public interface Time {
     /** The wall clock, for people. */
     Instant instant();
 
-    /** A new thread of work with timers; close it to end the thread. */
+    /** Starts a thread for work and timers. Close the agenda to end the thread. */
     Agenda agenda(String name);
 
-    /** Runs {@code work}, which may block, on a new daemon thread of that name. */
+    /** Runs {@code work}, which may block, on a new daemon thread called {@code name}. */
     Fork fork(String name, Runnable work);
 
     /** Work that was given a thread of its own. */
@@ -53,7 +53,10 @@ public interface Time {
         void interrupt();
     }
 
-    /** {@code a + b} for instants and durations in nanoseconds, where anything beyond the end of time means "never". */
+    /**
+     * Adds instants and durations in nanoseconds. The sum saturates, so anything beyond the end of time is
+     * {@link Long#MAX_VALUE}, which means "never".
+     */
     static long plus(long a, long b) {
         long sum = a + b;
         return ((a ^ sum) & (b ^ sum)) < 0 ? (a < 0 ? Long.MIN_VALUE : Long.MAX_VALUE) : sum;

@@ -1,7 +1,8 @@
 /**
  * Clocks and timers as arguments, so that a test can turn them by hand.
  *
- * <p>Nothing in the project reads {@code System.nanoTime()} but {@link dev.highlander.time.Time#system()}.
+ * <p>In core, only {@link dev.highlander.time.Time#system()} reads the system's clocks. Other modules also call
+ * {@code System.nanoTime()} directly where they time real I/O, threads or processes, which a test's clock can't turn.
  */
 @NullMarked
 package dev.highlander.time;

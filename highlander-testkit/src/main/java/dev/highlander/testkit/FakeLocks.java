@@ -37,13 +37,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks that a test grants and takes away. Nothing happens by itself: claims wait until {@link #grant} is called, and
- * claimants are told on the thread of whoever makes something happen. Unless they are made {@linkplain #automatic()
- * automatic}: then keys are granted and kept as a lock service does, but for those that the test gives to another node,
- * takes away, or cuts off.
+ * Locks that a test grants and takes away. By default nothing happens by itself: claims wait for {@link #grant}, and
+ * claimants are told on the calling thread.
  *
- * <p>It promises nothing ({@link Guarantee#neverTwo()} is false), so that no child that a test leaves behind halts the
- * JVM.
+ * <p>In {@linkplain #automatic() automatic} mode, keys are granted and kept as by a real lock service, unless the test
+ * gives them to another node, takes them away or cuts the node off.
+ *
+ * <p>These locks promise nothing ({@link Guarantee#neverTwo()} is false), so a child that a test leaves behind never
+ * halts the JVM.
  */
 public final class FakeLocks implements Locks {
     private final Time time;
@@ -70,19 +71,22 @@ public final class FakeLocks implements Locks {
         this.node = node;
     }
 
-    /** Whose holds never expire. */
+    /** Makes locks whose holds never expire. */
     public static FakeLocks withoutLease(Time time) {
         return new FakeLocks(time, Optional.empty(), Node.named("node"));
     }
 
-    /** Whose holds expire a lease after the grant, unless they are {@linkplain FakeHold#confirm() confirmed}. */
+    /**
+     * Makes locks whose holds expire a lease after the grant, unless they are {@linkplain FakeHold#confirm()
+     * confirmed}.
+     */
     public static FakeLocks withLease(Time time, Lease lease) {
         return new FakeLocks(time, Optional.of(lease), Node.named("node"));
     }
 
     /**
-     * From now on keys are granted by themselves: each that is wanted and that no other node {@linkplain #giveToOther has},
-     * at once and startable, in the order of the claims. Holds are confirmed every {@linkplain Lease#heartbeat() fifth of
+     * Switches to automatic mode. Each claimed key is granted and startable at once, in the order of the claims, unless
+     * another node {@linkplain #giveToOther has} it. Holds are confirmed every {@linkplain Lease#heartbeat() fifth of
      * the lease}. Claimants are told on an agenda of {@link #time()}.
      */
     public FakeLocks automatic() {
@@ -118,7 +122,7 @@ public final class FakeLocks implements Locks {
         }));
     }
 
-    /** In automatic mode, from a thread of its own. */
+    /** Grants the waiting claims in automatic mode. */
     private void grantWhatIsWanted() {
         Agenda mine;
         List<Key> wanted;
@@ -146,8 +150,8 @@ public final class FakeLocks implements Locks {
     }
 
     /**
-     * Another node has {@code key} from now on, until it {@linkplain #freeFromOther frees} it. A hold of it here is lost, as
-     * it is when another node rightly holds the key: {@link Loss#REVOKED}.
+     * Gives {@code key} to another node, until {@link #freeFromOther} is called. If this node holds the key, it loses
+     * it with {@link Loss#REVOKED}.
      */
     public void giveToOther(Key key, String otherNode) {
         Optional<FakeHold> present;
@@ -158,7 +162,7 @@ public final class FakeLocks implements Locks {
         present.ifPresent(hold -> hold.lose(Loss.REVOKED));
     }
 
-    /** The other node has given {@code key} back. */
+    /** Makes the other node release {@code key}. */
     public void freeFromOther(Key key) {
         synchronized (this) {
             others.remove(key.normal());
@@ -167,8 +171,8 @@ public final class FakeLocks implements Locks {
     }
 
     /**
-     * The hold of {@code key} here is lost. Whoever claims the key stays in the queue; in automatic mode it is granted again
-     * as soon as the hold is released.
+     * Makes this node lose {@code key}. The claim stays in the queue. In automatic mode it is granted again as soon as
+     * the hold is released.
      *
      * @throws IllegalStateException if the key is not held here
      */
@@ -183,8 +187,8 @@ public final class FakeLocks implements Locks {
     }
 
     /**
-     * Nothing is granted or confirmed from now on: what is held expires with its lease, when the clock is turned; a lock
-     * service without a lease notices nothing.
+     * Stops all grants and confirmations. Holds then expire with their lease when the clock is turned. Locks without a
+     * lease notice nothing.
      */
     public void cutOff() {
         synchronized (this) {
@@ -193,7 +197,7 @@ public final class FakeLocks implements Locks {
         condition(Condition.connecting());
     }
 
-    /** All is well again; in automatic mode what is wanted is granted. */
+    /** Ends a {@link #cutOff}. In automatic mode, waiting claims are granted. */
     public void reconnect() {
         synchronized (this) {
             cutOff = false;
@@ -216,7 +220,7 @@ public final class FakeLocks implements Locks {
     }
 
     /**
-     * Grants {@code key} to the claim that has waited longest, not yet startable.
+     * Grants {@code key} to the claim that has waited longest. The hold is not startable yet.
      *
      * @throws IllegalStateException if nobody waits for it, or somebody holds it
      */
@@ -225,7 +229,8 @@ public final class FakeLocks implements Locks {
     }
 
     /**
-     * Grants {@code key} to the claim that has waited longest, expected to be startable after {@code settle}.
+     * Grants {@code key} to the claim that has waited longest. The hold is expected to be startable after
+     * {@code settle}.
      *
      * @throws IllegalStateException if nobody waits for it, or somebody holds it
      */
@@ -247,7 +252,7 @@ public final class FakeLocks implements Locks {
         return hold;
     }
 
-    /** For the claim that has waited longest; guarded by this. */
+    /** Makes a hold for the claim that has waited longest. The caller holds the lock on this. */
     private @Nullable FakeHold take(Key key, long settle) {
         for (FakeClaim next : claims) {
             if (next.key.normal().equals(key.normal())) {
@@ -260,19 +265,19 @@ public final class FakeLocks implements Locks {
         return null;
     }
 
-    /** How many claims wait for {@code key}, ungranted. */
+    /** The number of claims that wait for {@code key}. */
     public synchronized int waiting(Key key) {
         return (int) claims.stream()
                 .filter(claim -> claim.key.normal().equals(key.normal()))
                 .count();
     }
 
-    /** Does {@code what} when a claim is about to be withdrawn, and can still be granted: for races. */
+    /** Runs {@code what} when a claim is about to be withdrawn and can still be granted. Use it to test races. */
     public synchronized void onWithdraw(Consumer<Key> what) {
         onWithdraw = what;
     }
 
-    /** How often {@link #claim} was called. */
+    /** The number of calls of {@link #claim}. */
     public synchronized int claimed() {
         return claimed;
     }
@@ -345,7 +350,7 @@ public final class FakeLocks implements Locks {
         return checks.listen(listener);
     }
 
-    /** {@inheritDoc} This node has no others, and hears what it says. */
+    /** {@inheritDoc} There are no other nodes, so this node hears only its own texts. */
     @Override
     public Optional<Messages> messages() {
         return Optional.of(board);
@@ -419,7 +424,7 @@ public final class FakeLocks implements Locks {
         }
     }
 
-    /** A hold, and what befalls it. */
+    /** A hold that the test controls. */
     public final class FakeHold implements Hold {
         private final FakeClaim claim;
         private final long number;
@@ -450,7 +455,7 @@ public final class FakeLocks implements Locks {
             claim.claimant.startable(this);
         }
 
-        /** A check that is sent now is confirmed. */
+        /** Confirms a check that is sent now, which extends the lease. */
         public void confirm() {
             synchronized (FakeLocks.this) {
                 sent = Sent.now(time);
@@ -458,7 +463,7 @@ public final class FakeLocks implements Locks {
             }
         }
 
-        /** From now on {@link #deadBy()} is that, until the next {@link #confirm()}. */
+        /** Sets {@link #deadBy()}, until the next {@link #confirm()}. */
         public void deadBy(long nanos) {
             synchronized (FakeLocks.this) {
                 fixedDeadBy = nanos;
@@ -479,7 +484,7 @@ public final class FakeLocks implements Locks {
                 claim.claimant.lost(this, why);
             } else {
                 mine.execute(
-                        () -> claim.claimant.lost(this, why)); // after the grant, of which it may be hearing just now
+                        () -> claim.claimant.lost(this, why)); // after the grant, which the claimant may be handling just now
             }
         }
 

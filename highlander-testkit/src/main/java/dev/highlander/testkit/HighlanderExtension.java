@@ -16,13 +16,14 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives a JUnit test a node of its own, as parameters of the test, of its constructor and of its {@code @BeforeEach}
- * methods: a {@link Highlander}, on {@link FakeLocks}, by a {@link ManualTime}. All of one test are the same node.
+ * Gives a JUnit test a node of its own: a {@link Highlander} on {@link FakeLocks}, with a {@link ManualTime}. They are
+ * injected as parameters of the test, its constructor and its {@code @BeforeEach} methods. All parameters of one test
+ * belong to the same node.
  *
- * <p>Keys are granted at once, and kept, as long as the test does not {@linkplain FakeLocks#lose take them away}, {@linkplain
- * FakeLocks#giveToOther give them to another node} or {@linkplain FakeLocks#cutOff cut the node off}. Work is done as it
- * comes ({@link ManualTime#running()}), so a test may wait as usual; but no lease expires, no grace ends and nothing is
- * restarted after a wait before the test {@linkplain ManualTime#advance turns the clock}.
+ * <p>Keys are granted at once, and kept, as long as the test does not {@linkplain FakeLocks#lose take them away},
+ * {@linkplain FakeLocks#giveToOther give them to another node} or {@linkplain FakeLocks#cutOff cut the node off}. Work
+ * is done as it comes ({@link ManualTime#running()}), so a test may wait as usual. But leases, graces and backoffs end
+ * only when the test {@linkplain ManualTime#advance turns the clock}.
  *
  * <p>After the test, every singleton that is still open is closed. The test fails if
  *
@@ -34,9 +35,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * The failure names the thread and shows what it does. Threads of the common pool and of pools that existed before are not
  * counted, nor are virtual ones.
  *
- * <p>What is injected into {@code @BeforeAll}, or into the constructor of a class whose one object runs all tests, is shared
- * by all tests of the class and closed after the last. Tests may run in parallel. Of several extensions that are registered
- * for a test, the innermost gives its parameters.
+ * <p>All tests of a class share a node that is injected into {@code @BeforeAll}, or into the constructor of a class
+ * with one instance for all tests. That node is closed after the last test. Tests may run in parallel. Of several
+ * extensions that are registered for a test, the innermost gives its parameters.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -49,7 +50,7 @@ public final class HighlanderExtension
 
     private final Builder settings;
 
-    /** With the defaults of the {@link #builder()}, for {@code @ExtendWith}. */
+    /** Makes an extension with the defaults of the {@link #builder()}, for {@code @ExtendWith}. */
     public HighlanderExtension() {
         this(builder());
     }
@@ -62,7 +63,7 @@ public final class HighlanderExtension
         return new Builder(Optional.of(Lease.DEFAULT), true, Duration.ofSeconds(5));
     }
 
-    /** Options; immutable, each method gives another builder. */
+    /** The settings of the extension. Immutable: each method returns a new builder. */
     public static final class Builder {
         final Optional<Lease> lease;
         final boolean automatic;
@@ -75,7 +76,7 @@ public final class HighlanderExtension
         }
 
         /**
-         * How long a hold is trusted after its last check; ten seconds unless given.
+         * Sets how long a hold is trusted after its last check. The default is ten seconds.
          *
          * @throws IllegalArgumentException if it is out of {@linkplain Lease range}
          */
@@ -84,21 +85,24 @@ public final class HighlanderExtension
             return new Builder(Optional.of(Lease.of(length)), automatic, patience);
         }
 
-        /** As on one machine, where a hold never expires. */
+        /** Makes holds never expire, as with lock files. */
         @CheckReturnValue
         public Builder withoutLease() {
             return new Builder(Optional.empty(), automatic, patience);
         }
 
-        /** Nothing is granted before the test calls {@link FakeLocks#grant}, and nothing confirmed by itself. */
+        /**
+         * Turns automatic mode off. Nothing is granted before the test calls {@link FakeLocks#grant}, and nothing is
+         * confirmed by itself.
+         */
         @CheckReturnValue
         public Builder grantedByHand() {
             return new Builder(lease, false, patience);
         }
 
         /**
-         * How long, by the real clock, a child or thread may take to end after the test before that is a failure; five
-         * seconds unless given.
+         * Sets how long a child or thread may take to end after the test, in real time. The test fails after that. The
+         * default is five seconds.
          *
          * @throws IllegalArgumentException if it is not positive
          */
@@ -127,7 +131,7 @@ public final class HighlanderExtension
         context.getStore(SPACE).put(HighlanderExtension.class, this);
     }
 
-    /** Called from the outermost to the innermost, so the last one stays. */
+    /** JUnit calls the outermost extension first, so the innermost one stays. */
     @Override
     public void beforeEach(ExtensionContext context) {
         context.getStore(SPACE).put(HighlanderExtension.class, this);
@@ -163,7 +167,7 @@ public final class HighlanderExtension
         close(context);
     }
 
-    /** Only what was made for just this context: {@code remove} does not look into those around it. */
+    /** Closes only the node of this very context: {@code remove} does not look into the enclosing contexts. */
     private static void close(ExtensionContext context) {
         OneNode node = context.getStore(SPACE).remove(OneNode.class, OneNode.class);
         if (node != null) {

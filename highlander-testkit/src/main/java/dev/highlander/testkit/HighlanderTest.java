@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests of singletons: {@link HighlanderExtension} with its defaults, for a class with all its nested ones, or for one
- * method. With other settings, register the extension itself.
+ * Registers {@link HighlanderExtension} with its defaults, for a method or for a class with all its nested classes. For
+ * other settings, register the extension itself.
  */
 @Target({ElementType.TYPE, ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -66,18 +66,18 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.ResourceLockTarget;
 
 /**
- * What every lock service must do, as tests: extend it, say how one is opened, and run it with JUnit.
+ * The tests that every lock service must pass. Extend this class, implement {@link #open}, and run it with JUnit.
  *
- * <p>It uses real threads and waits for signals, each for at most {@link #patience()}; it never sleeps. That something
- * does <em>not</em> happen is shown by a later claim that is granted: so a service has to try for all it wants, at the
- * latest, when a new claim comes.
+ * <p>The tests use real threads and wait for signals, each for at most {@link #patience()}. They never sleep. A later
+ * claim that is granted shows that an earlier one was <em>not</em> granted. So a service must try for all its waiting
+ * keys when a new claim comes, at the latest.
  *
- * <p>The tests can run side by side, where JUnit is set to and the subclass has {@code @Execution(CONCURRENT)}; that of an
- * {@link #outage} then runs alone.
+ * <p>The tests can run in parallel, if JUnit is set up for that and the subclass has {@code @Execution(CONCURRENT)}. A
+ * test of an {@link #outage} then runs alone.
  */
 @ResourceLock(value = LocksContract.AUTHORITY, mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
 public abstract class LocksContract {
-    /** What an outage takes from all other tests. */
+    /** The resource that a test of an outage locks against all other tests. */
     static final String AUTHORITY = "dev.highlander.testkit.authority";
 
     private final String run = UUID.randomUUID().toString().substring(0, 8);
@@ -86,35 +86,38 @@ public abstract class LocksContract {
     private final List<Recorder> claims = new ArrayList<>();
     private final List<Hold> untold = new ArrayList<>();
 
-    /** For subclasses, one object for each test. */
+    /** JUnit makes one instance of the subclass for each test. */
     protected LocksContract() {}
 
-    /** Opens a service of its own, under a node of that name, on the one authority of this test; closed by the test. */
+    /**
+     * Opens new locks for the node called {@code node}. All locks of one test must use the same server, cluster or
+     * directory. The test closes them.
+     */
     protected abstract Locks open(String node, Namespace namespace) throws Exception;
 
-    /** How long anything that must happen may take: twenty seconds, unless a subclass knows better. */
+    /** The longest wait for anything that must happen. The default is twenty seconds. */
     protected Duration patience() {
         return Duration.ofSeconds(20);
     }
 
-    /** How many terms each key has in the stress tests; 40 unless a subclass has more time, or less. */
+    /** The number of terms for each key in the stress tests. The default is 40. */
     protected int turns() {
         return 40;
     }
 
-    /** How the authority of this test can be put out of reach; none unless a subclass knows, and then its tests are skipped. */
+    /** The way to make the server of this test unreachable. Empty by default, which skips the tests of outages. */
     protected Optional<Outage> outage() {
         return Optional.empty();
     }
 
-    /** Puts the authority out of reach of all services that are open, and back. */
+    /** Makes the server unreachable for all open locks, and reachable again. */
     protected interface Outage {
         void begin() throws Exception;
 
         void end() throws Exception;
     }
 
-    /** Closes what was opened, whatever it holds. */
+    /** Closes all locks that the test has opened, even if they still hold keys. */
     @AfterEach
     public final void closeAll() {
         claims.forEach(Recorder::end);
@@ -123,7 +126,7 @@ public abstract class LocksContract {
             try {
                 locks.close();
             } catch (StuckChildException e) {
-                // The test that left a hold has said what it thinks of that.
+                // The test has left a hold, and has made its own assertions about that.
             }
         }
     }
@@ -632,7 +635,7 @@ public abstract class LocksContract {
                 .isEqualTo("own");
     }
 
-    /** The first messages may be lost. So says hello until it is heard, and then until the last hello is. */
+    /** Sends hellos until one is heard, because the first messages may be lost. Then waits for the last hello. */
     private void awaitHello(Locks from, BlockingQueue<String> heard) throws InterruptedException {
         Messages messages = from.messages().orElseThrow();
         String hello = "hello from " + from.node().name();
@@ -650,7 +653,7 @@ public abstract class LocksContract {
         }
     }
 
-    /** Whatever the lease. */
+    /** Returns a Highlander that accepts any lease. */
     private static Highlander with(Locks locks) {
         return Highlander.with(locks).whenStuck(WhenStuck.REPORT).withoutShutdownHook();
     }
@@ -770,8 +773,8 @@ public abstract class LocksContract {
     }
 
     /**
-     * Waits until each node has said how many singletons it has, since the last time that one has asked. Ends when all are silent,
-     * because an answer may get lost, or arrive before its question.
+     * Waits until each node has reported its number of singletons since the latest question. Also ends when all nodes
+     * are silent, because an answer may get lost or arrive before its question.
      */
     private static void awaitAnswers(int nodes, BlockingQueue<String> texts) throws InterruptedException {
         Set<String> speakers = new HashSet<>();
@@ -984,7 +987,7 @@ public abstract class LocksContract {
         assertThat(withdrawn.heard()).isEmpty();
     }
 
-    /** Someone who wants a key again and again, and holds it for a moment each time. */
+    /** A claimant that claims a key again and again, and holds it for a moment each time. */
     private static final class Taker implements Claimant {
         private final Locks locks;
         private final Key key;
@@ -1024,7 +1027,7 @@ public abstract class LocksContract {
                 for (int spin = random.nextInt(2_000); spin > 0; spin--) {
                     Thread.onSpinWait();
                 }
-                boolean rejoin = terms.incrementAndGet() % 5 == 0; // else the claim is still in the queue
+                boolean rejoin = terms.incrementAndGet() % 5 == 0; // otherwise the claim stays in the queue
                 if (rejoin) {
                     claimed().ifPresent(Claim::withdraw);
                 }
@@ -1060,7 +1063,7 @@ public abstract class LocksContract {
         default void lost(Hold hold, Loss why) {}
     }
 
-    /** Holds up a service's thread. */
+    /** Blocks a service's thread. */
     private final class Blocker implements OnGrant {
         private final CountDownLatch blocked = new CountDownLatch(1);
         private final CountDownLatch mayGoOn = new CountDownLatch(1);
@@ -1078,7 +1081,7 @@ public abstract class LocksContract {
             hold.release();
         }
 
-        /** Returns although the service's thread is held up. */
+        /** Returns even while the service's thread is blocked. */
         void end() {
             claim.withdraw();
             mayGoOn.countDown();
@@ -1098,7 +1101,7 @@ public abstract class LocksContract {
         return locks;
     }
 
-    /** A key that no other test, and no other run of this one, has. */
+    /** Returns a key that no other test uses, and no other run of this test. */
     private Key key(String text) {
         return Key.of(text + "-" + run);
     }
@@ -1109,7 +1112,7 @@ public abstract class LocksContract {
         return recorder;
     }
 
-    /** Each service has tried for all that it wants: it was granted something that was claimed later. */
+    /** Waits until each service has tried for all its keys, by letting it grant a later claim. */
     private void oneRoundOf(Locks... services) throws InterruptedException {
         for (Locks service : services) {
             Recorder scratch = claim(service, key("scratch-" + UUID.randomUUID()));

@@ -13,15 +13,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time that passes when it is told to. It begins at one second, on the first of January 2026.
+ * A clock that moves only when a test turns it. It begins at one second, on the first of January 2026.
  *
- * <p>The work of all agendas is done, one piece at a time, by the thread that calls {@link #advance}, {@link
- * #runUntilIdle} or {@link #runUntil}, in the order given; timers that are due come first, the earliest first. Work that
- * throws makes that call throw.
+ * <p>The thread that calls {@link #advance}, {@link #runUntilIdle} or {@link #runUntil} does the work of all agendas,
+ * one piece at a time and in the order given. Due timers come first, the earliest first. If work throws, that call
+ * throws.
  *
- * <p>Forked work is done in the same way, unless this was made {@linkplain #withThreads() with threads}: needed for
- * children that block. One that is {@linkplain #running() running} does all work as it comes, on a thread of its own, so
- * that a test can wait as usual; only timers wait for the clock to be turned.
+ * <p>Forked work runs in the same way. Children that block need a clock {@linkplain #withThreads() with threads}. A
+ * {@linkplain #running() running} clock does all work as it comes, on a thread of its own, so a test can wait as usual.
+ * Only its timers wait for the clock to be turned.
  */
 public final class ManualTime implements Time, AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -29,7 +29,7 @@ public final class ManualTime implements Time, AutoCloseable {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     private final @Nullable ThreadFactory threads;
-    /** Held by whoever does the work, so that it is done one piece at a time. */
+    /** Held by the thread that does the work, so that only one piece runs at a time. */
     private final ReentrantLock turning = new ReentrantLock();
 
     // Guarded by this.
@@ -49,25 +49,25 @@ public final class ManualTime implements Time, AutoCloseable {
         this.threads = threads;
     }
 
-    /** Where forked work is done by the thread that turns the clock; it must not block. */
+    /** Makes a clock whose forked work runs on the thread that turns it. That work must not block. */
     public static ManualTime create() {
         return new ManualTime(null);
     }
 
-    /** Where forked work is done at once, on threads of its own; it may block. */
+    /** Makes a clock whose forked work runs at once, on threads of its own. That work may block. */
     public static ManualTime withThreads() {
         return new ManualTime(Thread::new);
     }
 
     /**
-     * Where work is done as it comes, by a thread that ends with {@link #close}, and forked work on threads of its own.
-     * What is due later is done by whoever turns the clock.
+     * Makes a clock that does work as it comes, on a thread that ends with {@link #close}. Forked work gets threads of
+     * its own. Timers that are due later run on the thread that turns the clock.
      */
     public static ManualTime running() {
         return running(Thread::new);
     }
 
-    /** With forked work on threads of that making. */
+    /** Makes a running clock whose forked work runs on threads from {@code threads}. */
     static ManualTime running(ThreadFactory threads) {
         ManualTime time = new ManualTime(threads);
         Thread worker = new Thread(time::work, "manual-time");
@@ -115,7 +115,10 @@ public final class ManualTime implements Time, AutoCloseable {
         return fork;
     }
 
-    /** Lets {@code duration} pass: does what is due meanwhile, each at its own instant, and then what there is to do. */
+    /**
+     * Lets {@code duration} pass. Runs each timer that is due meanwhile at its own instant, and then the remaining
+     * work.
+     */
     public void advance(Duration duration) {
         turning.lock();
         try {
@@ -133,7 +136,7 @@ public final class ManualTime implements Time, AutoCloseable {
         }
     }
 
-    /** Does what there is to do now, without any time passing. */
+    /** Runs the work that is due now. No time passes. */
     public void runUntilIdle() {
         turning.lock();
         try {
@@ -151,7 +154,7 @@ public final class ManualTime implements Time, AutoCloseable {
         }
     }
 
-    /** What a running time does until it is closed. */
+    /** The loop of a running clock's thread. */
     private void work() {
         while (awaitWork()) {
             try {
@@ -164,13 +167,13 @@ public final class ManualTime implements Time, AutoCloseable {
         }
     }
 
-    /** False once closed. */
+    /** Waits for work. Returns false once the clock is closed. */
     private synchronized boolean awaitWork() {
         while (!closed && work.isEmpty() && !isTimerDue()) {
             try {
                 wait();
             } catch (InterruptedException e) {
-                // Only foreign code that meddles could: go on.
+                // Only foreign code interrupts this thread. Go on.
             }
         }
         return !closed;
@@ -182,7 +185,7 @@ public final class ManualTime implements Time, AutoCloseable {
     }
 
     /**
-     * Ends the thread of a {@linkplain #running() running} time; else it does nothing. Idempotent.
+     * Ends the thread of a {@linkplain #running() running} clock. Does nothing to other clocks. Idempotent.
      *
      * @throws AssertionError if work that this thread did has thrown
      */
@@ -201,9 +204,9 @@ public final class ManualTime implements Time, AutoCloseable {
     }
 
     /**
-     * Does what there is to do now, and what other threads add to it, until {@code wanted}, without any time passing.
+     * Runs the work that is due now, and work that other threads add, until {@code wanted} is true. No time passes.
      *
-     * @throws AssertionError if it does not come within twenty real seconds
+     * @throws AssertionError if {@code wanted} is still false after twenty real seconds
      */
     public void runUntil(BooleanSupplier wanted) {
         long end = System.nanoTime() + PATIENCE.toNanos();
@@ -223,7 +226,7 @@ public final class ManualTime implements Time, AutoCloseable {
         }
     }
 
-    /** What is wanted may come without any work for us, so this looks again after a moment. */
+    /** Waits only a moment, because the condition may become true without any new work. */
     @SuppressWarnings("WaitNotInLoop")
     private void await() {
         try {
@@ -293,10 +296,10 @@ public final class ManualTime implements Time, AutoCloseable {
         notifyAll();
     }
 
-    /** Work to do now; that of a fork is on no agenda. */
+    /** Work that is due now. Forked work has no agenda. */
     private record Todo(@Nullable ManualAgenda agenda, Runnable task) {}
 
-    /** Forked work that the clock's turner does. */
+    /** Forked work that runs on the thread that turns the clock. */
     private static final class InlineFork implements Fork, Runnable {
         private final Runnable task;
         private boolean interrupted;

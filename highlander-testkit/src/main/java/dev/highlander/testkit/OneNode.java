@@ -16,12 +16,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The node of one test, and the end of all that it has started. */
+/** The node of one test. Closing it ends everything that the test has started. */
 final class OneNode {
-    /** Longer than any grace but "for ever", and the wait for a kill. */
+    /** Longer than any finite grace plus the wait for a kill. */
     private static final Duration PAST_EVERY_GRACE = Duration.ofDays(1);
 
-    /** Whatever a child starts is in it too, so that tests in parallel don't see each other's threads. */
+    /**
+     * The group of the children's threads and of those that they start, so that parallel tests don't see each other's
+     * threads.
+     */
     private final ThreadGroup threads;
 
     private final Duration patience;
@@ -42,14 +45,14 @@ final class OneNode {
         }
     }
 
-    /** Closes what is open; throws one error for all that would not end. */
+    /** Closes the open singletons. Throws one error that lists everything that did not end. */
     void close() {
         List<Throwable> failures = new ArrayList<>();
         List<Closing> closing =
                 highlander.singletons().stream().map(Closing::new).toList();
         closing.forEach(Closing::begin);
         if (!closing.stream().map(each -> each.awaitEnd(patience)).reduce(true, Boolean::logicalAnd)) {
-            time.advance(PAST_EVERY_GRACE); // so that they are killed, and called stuck
+            time.advance(PAST_EVERY_GRACE); // so that the children are killed, and reported as stuck
         }
         closing.forEach(each -> each.collect(failures, patience));
         leaked(failures);
@@ -68,13 +71,13 @@ final class OneNode {
         try {
             end.run();
         } catch (StuckChildException e) {
-            // Its singleton has said so.
+            // The singleton has already reported its stuck child.
         } catch (RuntimeException | AssertionError e) {
             failures.add(e);
         }
     }
 
-    /** Threads that the test's children have left behind. */
+    /** Adds a failure for the threads that the test's children have left behind. */
     private void leaked(List<Throwable> failures) {
         long end = System.nanoTime() + patience.toNanos();
         for (Thread thread : alive()) {
@@ -104,12 +107,14 @@ final class OneNode {
                 .toList();
     }
 
-    /** Whose threads nobody can end; it makes them in the group of whoever needs them first. */
+    /**
+     * Nobody can end the threads of the common pool. It makes them in the group of the thread that needs them first.
+     */
     private static boolean isOfTheCommonPool(Thread thread) {
         return thread instanceof ForkJoinWorkerThread worker && worker.getPool() == ForkJoinPool.commonPool();
     }
 
-    /** The end of one singleton, on a thread of its own: it waits for the child. */
+    /** Closes one singleton on a thread of its own, because closing waits for the child. */
     private static final class Closing {
         private final Singleton singleton;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -161,7 +166,7 @@ final class OneNode {
                 done.getNow(null);
             } catch (RuntimeException e) {
                 Throwable why = e.getCause() == null ? e : e.getCause();
-                // It may have been called stuck while the test's clock ran ahead of the child, which is about to end.
+                // The child may have been reported as stuck only because the test's clock ran ahead of it.
                 if (!(why instanceof StuckChildException)
                         || !isDoneWithin(patience, singleton.closed().toCompletableFuture())) {
                     failures.add(why);

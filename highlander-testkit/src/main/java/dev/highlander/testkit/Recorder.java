@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A claimant that writes down what it hears, and on which thread, and lets a test wait for it. */
+/** A claimant that records its calls and their threads, and lets a test wait for them. */
 final class Recorder implements Claimant {
     private final Duration patience;
     private final BlockingQueue<Hold> granted = new LinkedBlockingQueue<>();
@@ -31,7 +31,7 @@ final class Recorder implements Claimant {
         this.patience = patience;
     }
 
-    /** Claims {@code key}, and waits for what comes of it for at most {@code patience}. */
+    /** Claims {@code key}. Each later wait lasts at most {@code patience}. */
     static Recorder claim(Locks locks, Key key, Duration patience) {
         Recorder recorder = new Recorder(patience);
         recorder.claim = locks.claim(key, recorder);
@@ -44,7 +44,7 @@ final class Recorder implements Claimant {
         }
     }
 
-    /** Withdraws, and gives back what was ever granted. */
+    /** Withdraws the claim, and releases all holds that were granted. */
     void end() {
         withdraw();
         List<Hold> all;
@@ -82,7 +82,7 @@ final class Recorder implements Claimant {
         }
     }
 
-    /** From now on, gives back what is lost at once, so that the claim goes on. */
+    /** Releases lost holds at once from now on, so that the claim goes on. */
     void giveBackWhatIsLost() {
         givesBack = true;
     }
@@ -92,12 +92,12 @@ final class Recorder implements Claimant {
         threads.add(Thread.currentThread());
     }
 
-    /** The next hold that is granted and not yet asked for here. */
+    /** Waits for the next granted hold that this method has not returned yet. */
     Hold awaitGranted() throws InterruptedException {
         return await(granted, "granted");
     }
 
-    /** The next hold that is startable and not yet asked for here. */
+    /** Waits for the next startable hold that this method has not returned yet. */
     Hold awaitStartable() throws InterruptedException {
         return await(startable, "startable");
     }

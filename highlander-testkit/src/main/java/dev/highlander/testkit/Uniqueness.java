@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Watches over many claimants: no key startable twice at once, and tokens that only rise. */
+/** Checks many claimants: no key is startable twice at once, and tokens only rise. */
 final class Uniqueness {
     private final Map<Key, Hold> running = new HashMap<>();
     private final Map<Key, Long> tokens = new HashMap<>();
@@ -30,7 +30,7 @@ final class Uniqueness {
         notifyAll();
     }
 
-    /** To be called before the hold is released; true the first time. */
+    /** Records the end of a term. Call this before the hold is released. Returns true the first time. */
     synchronized boolean ends(Hold hold) {
         running.remove(hold.key(), hold);
         return ended.add(hold);

@@ -1,7 +1,7 @@
 /**
- * What tests are made of: {@link dev.highlander.testkit.LocksContract} for those who write a lock service,
- * {@link dev.highlander.testkit.FakeLocks} and {@link dev.highlander.testkit.ManualTime} for those who use one, and {@link
- * dev.highlander.testkit.HighlanderTest} for those who do so with JUnit.
+ * Tools for tests. {@link dev.highlander.testkit.LocksContract} tests a lock service.
+ * {@link dev.highlander.testkit.FakeLocks} and {@link dev.highlander.testkit.ManualTime} test an application, and
+ * {@link dev.highlander.testkit.HighlanderTest} sets both up for JUnit.
  */
 @NullMarked
 package dev.highlander.testkit;

@@ -11,9 +11,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/** Carries the messages of one {@link LocalLocks} by a {@link MessageFolder}. Reads and writes files on the thread of the locks. */
+/**
+ * Carries the messages of one {@link LocalLocks} through a {@link MessageFolder}. Reads and writes files on the thread
+ * of the locks.
+ */
 public final class LocalMessages {
-    /** The pause between looks for messages. It is the shorter one for a while after a message was sent or has come. */
+    /**
+     * The pause between polls for messages. The shorter pause applies for a while after a message was sent or received.
+     */
     private static final long QUIET_POLL_NANOS = 250_000_000L;
 
     private static final long POLL_NANOS = 50_000_000L;
@@ -34,8 +39,8 @@ public final class LocalMessages {
     private long lookedAt;
 
     /**
-     * {@code trouble} hears of messages that were lost. {@code whenMissed} is run when others may have deleted messages before this node
-     * saw them, since it was frozen.
+     * {@code trouble} is told of lost messages. {@code whenMissed} runs after a freeze, in which other nodes may have
+     * deleted messages that this node has not seen.
      */
     public LocalMessages(
             MessageFolder folder, Agenda agenda, Time time, Consumer<IOException> trouble, Runnable whenMissed) {
@@ -66,7 +71,7 @@ public final class LocalMessages {
         }
     }
 
-    /** Sends what is waiting. After that, nothing is written any more: the directory may be deleted next. */
+    /** Sends the waiting messages. Nothing is written afterwards, because the directory may be deleted next. */
     public synchronized void close() {
         send();
         closed = true;
@@ -119,7 +124,7 @@ public final class LocalMessages {
         }
     }
 
-    /** The time, including that in which the machine was suspended. */
+    /** The present time, including the time in which the computer was suspended. */
     private long now() {
         return time.nanos() + time.leap();
     }

@@ -44,7 +44,8 @@ public final class LockDirectory {
     }
 
     /**
-     * Why other processes of this user may have another directory below {@code parent}, as far as Linux shows it.
+     * Returns the reason why other processes of this user may see another directory below {@code parent}, as far as
+     * Linux shows it.
      *
      * @param mounts the lines of {@code /proc/self/mountinfo}; none on other systems
      */
@@ -56,7 +57,7 @@ public final class LockDirectory {
             return Optional.of("java.io.tmpdir is " + parent + " here and not /tmp");
         }
         boolean isPrivate = mounts.stream()
-                .map(line -> line.split(" ", -1)) // [3] is the directory that is mounted, and [4] where
+                .map(line -> line.split(" ", -1)) // [3] is the mounted directory, and [4] its mount point
                 .anyMatch(words -> words[4].equals("/tmp") && words[3].contains("systemd-private-"));
         return isPrivate ? Optional.of("systemd gives this service a /tmp of its own (PrivateTmp)") : Optional.empty();
     }
@@ -140,7 +141,9 @@ public final class LockDirectory {
         return Files.getFileAttributeView(directory, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** The user of this process, as the file system sees it. Fails if it may not write here. */
+    /**
+     * Returns the user of this process, as the file system sees it. Fails if that user may not write in the directory.
+     */
     private static UserPrincipal writeProbe(Path directory) throws IOException {
         Path probe = Files.createTempFile(directory, "probe-", ".tmp");
         try {

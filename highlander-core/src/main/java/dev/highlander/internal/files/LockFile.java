@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Terms are written to the slots in turn. If a power failure tears one, the one before it is whole.
  */
 public final class LockFile {
-    /** The lock is far behind the records, because Windows lets nobody read locked bytes. */
+    /** The locked byte lies far behind the records, because Windows lets nobody read locked bytes. */
     private static final long LOCKED_BYTE = 1L << 40;
 
     private static final Map<Path, LockFile> ALL = new ConcurrentHashMap<>();
@@ -65,7 +65,7 @@ public final class LockFile {
         void turn();
     }
 
-    /** Something about a file that a person has to look at. */
+    /** A problem of a lock file that a person has to fix. */
     public static final class Unusable extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -85,12 +85,14 @@ public final class LockFile {
         this.path = path;
     }
 
-    /** The one object for that path, whose directory must be a real path. */
+    /** Returns the only object for {@code path} in this JVM. The directory must be a real path. */
     public static LockFile at(Path path) {
         return ALL.computeIfAbsent(path, LockFile::new);
     }
 
-    /** The file of a key: a readable part and a hash for a text, the number itself for a number. */
+    /**
+     * Returns the file of a key. Its name is a readable part and a hash for a text, or the number itself for a number.
+     */
     public static LockFile of(Path directory, Namespace namespace, Key key) {
         return at(directory.resolve(name(namespace, key)));
     }
@@ -143,7 +145,7 @@ public final class LockFile {
     /**
      * Locks the file and records the new term in it, in a way that survives a power failure.
      *
-     * @return null if someone else has it
+     * @return null if another process has the lock
      */
     public synchronized @Nullable LockRecord tryAcquire(Namespace namespace, Key key, Node node, Instant now)
             throws IOException {
@@ -153,7 +155,7 @@ public final class LockFile {
             return null;
         }
         try {
-            if (isThere()) { // else it was replaced before we had the lock: try again with the new one
+            if (isThere()) { // otherwise the file was replaced before it was locked: try the new one
                 Slots slots = read(open);
                 if (slots.latest != null && !slots.latest.isOf(namespace, key)) {
                     throw corrupt("is the lock file of another key, " + slots.latest.key());
@@ -185,7 +187,7 @@ public final class LockFile {
     public synchronized void unlock() throws IOException {
         FileLock present = lock;
         if (present != null) {
-            if (present.isValid()) { // else its channel was closed by an interrupt, and the lock went with it
+            if (present.isValid()) { // otherwise an interrupt has closed the channel, which released the lock
                 present.release();
             }
             lock = null;
@@ -193,7 +195,7 @@ public final class LockFile {
         }
     }
 
-    /** The term that someone holds the lock for, if anyone does. */
+    /** Returns the record of the present term, if any process holds the lock. */
     public synchronized Optional<LockRecord> holding() throws IOException {
         if (held != null) {
             return Optional.of(held);
@@ -202,7 +204,7 @@ public final class LockFile {
         if (open == null) {
             return Optional.empty();
         }
-        // Shared, so that two processes that look do not take each other for holders.
+        // The probe is shared, so that two probing processes do not take each other for holders.
         FileLock probe = tryLock(open, true);
         if (probe != null) {
             probe.release();
@@ -262,15 +264,16 @@ public final class LockFile {
         try {
             openForGood(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         } catch (FileAlreadyExistsException e) {
-            // as nearly always
+            // The file exists, as it nearly always does.
         } catch (AccessDeniedException e) {
             throw denied();
         }
     }
 
     /**
-     * Opens a channel that nothing closes, even when this class and its loader are garbage: another loader's copy of this
-     * class may hold a lock on the same file. The delays of futures are the JDK's own and refer to nothing of ours.
+     * Opens a channel that nothing closes, even when this class and its loader are garbage. Another loader's copy of
+     * this class may hold a lock on the same file. A delayed future keeps the channel reachable: the JDK owns it, and
+     * it refers to no class of ours.
      */
     private FileChannel openForGood(OpenOption... how) throws IOException {
         FileChannel opened = FileChannel.open(path, how);
@@ -278,7 +281,7 @@ public final class LockFile {
         return opened;
     }
 
-    /** Null on file systems whose files have no identity. */
+    /** Returns the identity of a file; null on file systems that have none. */
     private static @Nullable Object identity(Path path) throws IOException {
         BasicFileAttributes attributes =
                 Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
@@ -295,7 +298,7 @@ public final class LockFile {
         try {
             return uninterrupted(() -> open.tryLock(LOCKED_BYTE, 1, shared));
         } catch (OverlappingFileLockException e) {
-            return null; // another class loader's, in this JVM
+            return null; // another class loader in this JVM has the lock
         }
     }
 
@@ -344,12 +347,15 @@ public final class LockFile {
                 "Give this user access to it, or use a directory of this user's own."));
     }
 
-    /** A file's work. */
+    /** An operation on the file. */
     private interface Io<T extends @Nullable Object> {
         T run() throws IOException;
     }
 
-    /** An interrupt would close the channel, and so lose every lock that this process has on the file. */
+    /**
+     * Runs {@code io} with the interrupt flag cleared. An interrupt would close the channel, and so release every lock
+     * that this process has on the file.
+     */
     private static <T extends @Nullable Object> T uninterrupted(Io<T> io) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
@@ -368,7 +374,7 @@ public final class LockFile {
      *
      * @param latest the latest whole record
      * @param free the slot to write next
-     * @param torn whether the free slot has something else than a record
+     * @param torn whether the free slot contains something other than a record
      */
     private record Slots(@Nullable LockRecord latest, int free, boolean torn) {
         static Slots of(byte[] first, byte[] second) {
@@ -385,7 +391,7 @@ public final class LockFile {
             if (latest == null) {
                 return Math.max(1, now.toEpochMilli());
             }
-            return latest.token() + (torn ? 2 : 1); // what was torn may have been the term after the latest
+            return latest.token() + (torn ? 2 : 1); // the torn slot may have held the term after the latest
         }
 
         private static boolean isBlank(byte[] bytes) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The record of a term in a lock file: {@value #BYTES} bytes, in lines that people can read.
  *
- * @param namespace that of a text; empty for numbers, which have none
+ * @param namespace the namespace of a text key; empty for a number, which has none
  */
 public record LockRecord(long token, Optional<String> namespace, String key, String node, long pid, Instant since) {
     /** Room for the longest namespace, key and node. */
@@ -41,7 +41,7 @@ public record LockRecord(long token, Optional<String> namespace, String key, Str
         return new LockRecord(other, namespace, key, node, pid, since);
     }
 
-    /** Whether this is a term of that key. A number is the same key in every namespace. */
+    /** Whether this is a term of {@code wanted}. A number is the same key in every namespace. */
     boolean isOf(Namespace ours, Key wanted) {
         return key.equals(wanted.toString())
                 && namespace.equals(wanted instanceof Key.Named ? Optional.of(ours.name()) : Optional.empty());
@@ -61,7 +61,7 @@ public record LockRecord(long token, Optional<String> namespace, String key, Str
         return ByteBuffer.wrap(padded);
     }
 
-    /** Null if these bytes are not a whole record. */
+    /** Returns null if the bytes are not a whole record. */
     public static @Nullable LockRecord decode(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8).stripTrailing() + '\n';
         int end = text.indexOf('\n');

@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The messages of one namespace. Their names begin with the time in microseconds, so they are in the order of sending. Whoever sees an
- * old one deletes it.
+ * The messages of one namespace, a file for each. Their names begin with the time in microseconds, so they sort in the
+ * order of sending. Any node deletes the old messages that it sees.
  *
  * <p>Used by one thread at a time.
  */
 public final class MessageFolder {
-    /** The time that a text stays. Everybody who listens looks far more often. */
+    /** How long a text is kept. Listeners poll far more often. */
     public static final Duration KEPT = Duration.ofSeconds(10);
 
     private final TextFolder texts;
@@ -36,7 +36,7 @@ public final class MessageFolder {
         texts.write(String.format(Locale.ROOT, "%019d-%s", last, run), text);
     }
 
-    /** Passes over the texts that are there now. */
+    /** Skips the texts that exist now. */
     void skip() throws IOException {
         seen = new HashSet<>(texts.names());
     }
@@ -55,7 +55,7 @@ public final class MessageFolder {
         try {
             texts.write(name, "");
         } catch (IOException e) {
-            // It is another user's.
+            // The file belongs to another user.
         }
     }
 
@@ -65,7 +65,7 @@ public final class MessageFolder {
             long sent = Long.parseLong(name.substring(0, name.indexOf('-')));
             return Math.abs(micros(now) - sent) > KEPT.toNanos() / 1000;
         } catch (NumberFormatException | StringIndexOutOfBoundsException e) {
-            return true; // not one of ours
+            return true; // Highlander did not write this file
         }
     }
 

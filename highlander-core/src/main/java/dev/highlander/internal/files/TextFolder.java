@@ -46,7 +46,7 @@ public final class TextFolder {
         void make() throws IOException;
     }
 
-    /** {@code kind} tells what the texts are, and {@code run} stands for this process. */
+    /** {@code kind} names the folder, such as {@code notes}. {@code run} identifies this process. */
     public TextFolder(Path directory, String kind, Namespace namespace, UUID run) {
         this.directory = directory;
         long hash = new Key.Named("highlander " + kind).hash(namespace);
@@ -54,7 +54,7 @@ public final class TextFolder {
         this.unfinished = folder.resolve(run + ".part");
     }
 
-    /** Others see the whole text or none. An empty text removes the earlier one. */
+    /** Writes a text atomically. An empty text removes the earlier one. */
     public void write(String name, String text) throws IOException {
         Path file = folder.resolve(name + SUFFIX);
         if (text.isEmpty()) {
@@ -64,7 +64,7 @@ public final class TextFolder {
         try {
             Files.createDirectory(folder); // not its parent, which somebody may have moved away
         } catch (FileAlreadyExistsException e) {
-            // Made at an earlier text.
+            // An earlier write has created the folder.
         }
         share(folder);
         Files.writeString(
@@ -83,8 +83,8 @@ public final class TextFolder {
     }
 
     /**
-     * Gives {@code path} the owner, the group and the permissions of the lock directory, as far as this user may. Else the nodes could not
-     * read what root writes with a strict umask.
+     * Gives {@code path} the owner, the group and the permissions of the lock directory, as far as this user may.
+     * Otherwise the nodes could not read what root writes with a strict umask.
      */
     private void share(Path path) throws IOException {
         PosixFileAttributeView view =
@@ -107,7 +107,7 @@ public final class TextFolder {
             try {
                 change.make();
             } catch (IOException e) {
-                // Only root may make all of them.
+                // Only root may make all of these changes.
             }
         }
     }
@@ -118,7 +118,7 @@ public final class TextFolder {
             try {
                 Files.setLastModifiedTime(folder.resolve(name + SUFFIX), FileTime.from(now));
             } catch (IOException e) {
-                // Another node has deleted it, or it is another user's.
+                // Another node has deleted the file, or it belongs to another user.
             }
         }
     }
@@ -138,7 +138,7 @@ public final class TextFolder {
         return names;
     }
 
-    /** The texts by their names, in the order given. {@code unreadable} hears of files that can't be read. */
+    /** Reads the texts by their names, in the order given. {@code unreadable} is told of files that can't be read. */
     public Map<String, String> read(Collection<String> names, BiConsumer<Path, IOException> unreadable) {
         Map<String, String> texts = new LinkedHashMap<>();
         for (String name : names) {
@@ -148,7 +148,7 @@ public final class TextFolder {
             } catch (NoSuchFileException e) {
                 // Another node has deleted it.
             } catch (IOException e) {
-                unreadable.accept(file, e); // the other texts count all the same
+                unreadable.accept(file, e); // the other texts are still read
             }
         }
         return texts;

@@ -20,15 +20,17 @@ public final class KnownStandstills {
         this.node = node;
     }
 
-    /** Whether this node is called {@code name}, or is on a machine of that name and has no name of its own. */
+    /**
+     * Whether this node is called {@code name}. A node without a name of its own also goes by the name of its machine.
+     */
     boolean isHere(String name) {
         return name.equals(node.name()) || name.equals(node.lastingName());
     }
 
-    /** Why this node may not have {@code key}, if something forbids it. */
+    /** Returns the standstill that keeps this node from having {@code key}, if there is one. */
     public Optional<Standstill> of(Key key) {
         if (known.isEmpty()) {
-            return Optional.empty(); // nearly always, and asked for each key
+            return Optional.empty(); // the usual case, and this is called for each key
         }
         return known.values().stream()
                 .filter(each -> each.kind() == Kind.NODE)
@@ -40,18 +42,18 @@ public final class KnownStandstills {
         return known.values();
     }
 
-    /** Returns whether it concerns this node and is new. */
+    /** Adds a standstill. Returns whether it is new and concerns this node. */
     boolean begin(Standstill what) {
         return (what.kind() == Kind.KEY || isHere(what.name())) && known.put(MoveMessage.idOf(what), what) == null;
     }
 
-    /** Returns what has ended, or null. */
+    /** Removes a standstill and returns it; null if it was not known. */
     @Nullable
     Standstill end(String id) {
         return known.remove(id);
     }
 
-    /** Takes over what the lock service remembers. Returns those that are new. */
+    /** Replaces the lasting standstills with those that the lock service has stored. Returns the new ones. */
     List<Standstill> recall(Collection<Standstill> remembered) {
         List<Standstill> begun = remembered.stream().filter(this::begin).toList();
         known.values().removeIf(each -> each.lasting() && !remembered.contains(each));

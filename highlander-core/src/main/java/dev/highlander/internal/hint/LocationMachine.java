@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The next question comes sooner while the child is started or stopped, and when the holder has gone. The next holder may be
  *       new, and not know that somebody looks for the key.
  *   <li>If nobody answers within {@link #ANSWER_NANOS}, the lock service is asked who holds the key.
- *   <li>What a node has said counts for {@link #TRUST_NANOS}. After that, the answer of the lock service counts. Without one, the
- *       location is unknown. So is every location while this node is cut off.
+ *   <li>A node's answer counts for {@link #TRUST_NANOS}. After that, the answer of the lock service counts. Without
+ *       one, the location is unknown. So is every location while this node is cut off.
  * </ul>
  *
  * <p>Keys are in their {@linkplain Key#normal() normal form}.
@@ -53,10 +53,10 @@ final class LocationMachine {
         /** Somebody here doubts the location of the key. */
         record Doubted(Key key) implements Event {}
 
-        /** This node has the key, or something about that has changed. */
+        /** This node has the key, or the details of its location have changed. */
         record Here(ReportedLocation where) implements Event {}
 
-        /** This node has the key no more. */
+        /** This node no longer has the key. */
         record Left(Key key) implements Event {}
 
         record Heard(String text) implements Event {}
@@ -64,7 +64,7 @@ final class LocationMachine {
         /** The lock service has answered {@link Action.AskService}. */
         record Answered(Key key, long question, Optional<Holder> holder) implements Event {}
 
-        /** The lock service can be reached, or can't. */
+        /** The lock service has become reachable or unreachable. */
         record Connected(boolean isConnected) implements Event {}
 
         record Tick() implements Event {}
@@ -76,24 +76,27 @@ final class LocationMachine {
 
         record AskService(Key key, long question) implements Action {}
 
-        /** Tells those who look for the key. */
+        /** Tells the locators of the key its location. */
         record Found(ReportedLocation where) implements Action {}
     }
 
     /** A key that somebody here looks for. */
     private static final class Search {
         private ReportedLocation where;
-        /** The process that has said so; null if it was the lock service. */
+        /** The process that reported the location; null if the lock service did. */
         private @Nullable String run;
 
-        /** The lock service's word about a node that does not answer. */
+        /** The holder as the lock service reports it, for the case that the node does not answer. */
         private @Nullable ReportedLocation fallback;
 
         private long trustedUntil = NEVER;
         private long askAt;
-        /** The time to ask the lock service, unless somebody answers before. */
+        /** The time at which to ask the lock service, unless a node answers before. */
         private long silentAt = NEVER;
-        /** Rises with everything that is learned, so that the lock service's answer to an earlier question is void. */
+        /**
+         * Rises with each new piece of information, so that the lock service's answer to an earlier question is
+         * ignored.
+         */
         private long question;
 
         Search(Key key, long now) {
@@ -110,17 +113,17 @@ final class LocationMachine {
     private final boolean canSend;
     private final DoubleSupplier random;
     private final Map<Key, ReportedLocation> here = new HashMap<>();
-    private final Map<Key, Long> watched = new LinkedHashMap<>(); // the earliest end first
+    private final Map<Key, Long> watched = new LinkedHashMap<>(); // ordered by the end of the watch
     private final Map<Key, Search> searches = new LinkedHashMap<>();
     private final List<Action> actions = new ArrayList<>();
     private final List<LocationMessage> messages = new ArrayList<>();
     private boolean connected;
-    private long wakeAt = NEVER; // never later than it should be
+    private long wakeAt = NEVER; // may be early, but never late
 
     /**
-     * For a node that is not connected yet.
+     * Makes the machine of a node that is not connected yet.
      *
-     * @param run stands for this process
+     * @param run identifies this process
      * @param canSend whether the lock service has messages
      * @param random numbers in [0, 1)
      */
@@ -163,7 +166,7 @@ final class LocationMachine {
         return decided;
     }
 
-    /** When the next {@link Event.Tick} is due, if no other event comes first. */
+    /** The time of the next {@link Event.Tick}, if no other event comes first. */
     long wakeAt() {
         return wakeAt;
     }
@@ -175,7 +178,7 @@ final class LocationMachine {
                 .filter(ReportedLocation::isKnown);
     }
 
-    /** Whether nobody looks for anything, here or elsewhere. Then nothing is lost if this machine is dropped. */
+    /** Whether no node looks for any key. The machine can then be dropped without loss. */
     boolean isIdle() {
         return searches.isEmpty() && watched.isEmpty();
     }
@@ -193,7 +196,7 @@ final class LocationMachine {
         wakeAt = now;
     }
 
-    /** Asks now. The node has to answer, or its earlier word counts no more. */
+    /** Asks for the key now. If its holder does not answer, the holder's earlier answer no longer counts. */
     private void doubt(Key key, long now) {
         Search search = present(key);
         if (search != null) {
@@ -203,7 +206,10 @@ final class LocationMachine {
         }
     }
 
-    /** The search for {@code key}; null without one, and while this node is cut off, so that nothing counts. */
+    /**
+     * Returns the search for {@code key}. Null if there is none, and while this node is cut off, so that no answer
+     * counts then.
+     */
     private @Nullable Search present(Key key) {
         return connected ? searches.get(key) : null;
     }
@@ -217,7 +223,7 @@ final class LocationMachine {
 
     private void hear(LocationMessage message, long now) {
         if (message instanceof LocationMessage.Who who) {
-            watched.remove(who.key()); // so that it comes last
+            watched.remove(who.key()); // so that the key moves to the end
             watched.put(who.key(), plus(now, WATCHED_NANOS));
             wakeBy(plus(now, WATCHED_NANOS));
             ReportedLocation where = here.get(who.key());
@@ -245,7 +251,7 @@ final class LocationMachine {
         }
     }
 
-    /** Whether this is a late word of an earlier holder. */
+    /** Whether {@code at} is a late message of an earlier holder. */
     private static boolean isOutdated(LocationMessage.At at, Search search) {
         return !at.run().equals(search.run)
                 && at.where().token().isPresent()
@@ -258,7 +264,7 @@ final class LocationMachine {
         wakeBy(search.wakeAt());
     }
 
-    /** Up to half as late again, so that not all nodes ask at once. */
+    /** Returns the time after {@code nanos} plus up to half of it, so that not all nodes ask at once. */
     private long later(long now, long nanos) {
         return plus(now, nanos + (long) (nanos / 2.0 * random.getAsDouble()));
     }
@@ -270,7 +276,7 @@ final class LocationMachine {
         }
         ReportedLocation held = ReportedLocation.of(answered.key, answered.holder);
         if (search.run != null && held.mayBeTermOf(search.where)) {
-            search.fallback = held; // the node itself has said more about it, which counts for a while
+            search.fallback = held; // the holder's own answer has more detail, and counts for a while
         } else {
             believe(search, held, null, now);
         }

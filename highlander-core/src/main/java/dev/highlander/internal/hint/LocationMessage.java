@@ -14,16 +14,16 @@ public sealed interface LocationMessage {
     /** The most characters of an address, so that a message with the longest key and node fits in a text. */
     int LONGEST_ADDRESS = 500;
 
-    /** Somebody looks for the key: who has it says so, and says each change of it for a while. */
+    /** Asks who has the key. Its holder answers, and reports each change for a while. */
     record Who(Key key) implements LocationMessage {}
 
-    /** This process has the key. */
+    /** The sender has the key. */
     record At(String run, ReportedLocation where) implements LocationMessage {}
 
-    /** This process has the key no more. */
+    /** The sender no longer has the key. */
     record Gone(String run, Key key) implements LocationMessage {}
 
-    /** Refuses an address that nodes and children may not publish. */
+    /** Returns {@code where}, or throws if nodes and children may not publish it. */
     static URI checkedAddress(URI where) {
         Objects.requireNonNull(where, "where");
         if (!where.isAbsolute()) {
@@ -41,12 +41,12 @@ public sealed interface LocationMessage {
         return where;
     }
 
-    /** Whether a text has a question. */
+    /** Whether a text contains a {@link Who}. */
     static boolean asks(String text) {
         return text.startsWith("who ") || text.contains(";who ");
     }
 
-    /** As few texts as hold all these messages. */
+    /** Packs the messages into as few texts as possible. */
     static List<String> write(List<LocationMessage> messages) {
         return MessageCodec.texts(messages.stream().map(LocationMessage::write).toList());
     }
@@ -73,7 +73,7 @@ public sealed interface LocationMessage {
                 at.where.address().map(URI::toASCIIString).orElse("-"));
     }
 
-    /** Leaves out what is none of these: a later version's message, or somebody else's. */
+    /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
     static List<LocationMessage> parse(String text) {
         return MessageCodec.read(text, LocationMessage::parse);
     }

@@ -30,7 +30,7 @@ public final class LocationRunner {
 
     private volatile @Nullable Work work;
 
-    /** {@code singletons} gives those that are open now. */
+    /** {@code singletons} returns the singletons that are open now. */
     public LocationRunner(Locks locks, Supplier<List<LocalSingleton>> singletons) {
         this.locks = locks;
         this.singletons = singletons;
@@ -42,7 +42,7 @@ public final class LocationRunner {
         listenIfNeeded();
     }
 
-    /** The state of a singleton has changed, or its address. Returns at once. */
+    /** Reports that the state or the address of a singleton has changed. Returns at once. */
     public void changed(LocalSingleton singleton) {
         Work present = work;
         if (present != null) {
@@ -94,7 +94,7 @@ public final class LocationRunner {
         }
     }
 
-    /** On the thread of the lock service. */
+    /** Runs on the thread of the lock service. */
     private void hear(String text) {
         if (work == null && LocationMessage.asks(text)) {
             synchronized (this) {
@@ -126,7 +126,7 @@ public final class LocationRunner {
         Work last = work;
         work = null;
         if (last != null) {
-            last.agenda.execute(last::end); // after what is still to be said
+            last.agenda.execute(last::end); // after the queued messages are sent
         }
     }
 
@@ -138,7 +138,7 @@ public final class LocationRunner {
                 locks.node().run().toString(),
                 locks.messages().isPresent(),
                 () -> ThreadLocalRandom.current().nextDouble());
-        /** The singleton that has the key, of several here that want it. */
+        /** The singleton that has each key. Several singletons of this node may claim one key. */
         private final Map<Key, LocalSingleton> holders = new HashMap<>();
 
         private @Nullable Agenda telling; // made when somebody here looks for a key
@@ -181,7 +181,7 @@ public final class LocationRunner {
             } finally {
                 watch();
             }
-            // Others come before the question for which this began.
+            // Other events can come before the question that started this work, so they must not end it.
             boolean mayBeLast =
                     event instanceof Event.Heard || event instanceof Event.Dropped || event instanceof Event.Tick;
             if (mayBeLast && machine.isIdle()) {

@@ -11,10 +11,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of texts between nodes. A text has one or more messages, with a semicolon between; each consists of words with a blank
- * between. Words are encoded as in a URL's query.
+ * The format of texts between nodes. A text has one or more messages, separated by semicolons. A message has words,
+ * separated by blanks and encoded as in a URL's query.
  *
- * <p>Nodes of all versions share this format. What a node does not know it ignores: a first word, or more words at the end.
+ * <p>Nodes of all versions share this format. A node ignores a message whose first word it does not know, and extra
+ * words at the end.
  */
 public final class MessageCodec {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
@@ -39,7 +40,7 @@ public final class MessageCodec {
         return String.join(" ", encoded);
     }
 
-    /** As few texts as hold all these messages. */
+    /** Packs the messages into as few texts as possible. */
     static List<String> texts(List<String> messages) {
         List<String> texts = new ArrayList<>();
         StringBuilder text = new StringBuilder();
@@ -56,7 +57,7 @@ public final class MessageCodec {
         return texts;
     }
 
-    /** Sends texts. One that is lost is asked for again, or followed by others. */
+    /** Sends texts, and only logs a failure. Nodes ask again for a lost text, or a later text replaces it. */
     public static void send(Messages nodes, List<String> texts) {
         try {
             texts.forEach(nodes::send);
@@ -66,8 +67,8 @@ public final class MessageCodec {
     }
 
     /**
-     * Reads the messages of a text. {@code reader} gets the words of one, and returns null if it does not know the first. A message
-     * for which it throws is left out, such as one with too few words.
+     * Reads the messages of a text. {@code reader} gets the words of one message, and returns null if it does not know
+     * the first word. If it throws, as for too few words, the message is ignored.
      */
     static <M> List<M> read(String text, Function<String[], @Nullable M> reader) {
         List<M> messages = new ArrayList<>();

@@ -28,11 +28,13 @@ import org.jspecify.annotations.Nullable;
  * in, messages come out. There are no threads, no I/O and no clock.
  *
  * <ul>
- *   <li>All who claim the key are asked what they have to do with it, every {@link #ROUND_NANOS}, since messages may get lost.
+ *   <li>All nodes that claim the key are asked whether they have it or wait for it. The question is repeated every
+ *       {@link #ROUND_NANOS}, since messages may get lost.
  *   <li>To step down, the first holder that answers is asked to leave the key to others for {@link #STEP_DOWN_NANOS}. No other one is
  *       asked, or its successor could have to step down as well.
- *   <li>In a move, all but one leave the key to that one for {@link #MAKE_WAY_NANOS}, or until it has the key. They are asked again
- *       only while it says that it waits. So if that node or whoever asks dies, the others claim the key again soon.
+ *   <li>In a move, all other nodes leave the key to the target for {@link #MAKE_WAY_NANOS}, or until it has the key.
+ *       They are asked again only while the target says that it waits. So if the target or the asker dies, the others
+ *       claim the key again soon.
  * </ul>
  */
 public final class MoveMachine implements RequestMachine<Handover> {
@@ -47,7 +49,7 @@ public final class MoveMachine implements RequestMachine<Handover> {
     private final @Nullable String target;
     private final String asker;
     private final long endAt;
-    /** The latest answer of each contender, by its id, and when it came. */
+    /** The latest answer of each contender, by its id. */
     private final Map<String, Contends> answers = new LinkedHashMap<>();
 
     private final Map<String, Long> heardAt = new HashMap<>();

@@ -17,17 +17,17 @@ public sealed interface MoveMessage {
     enum Share {
         HAS,
         WAITS,
-        /** It leaves the key to others for a while. */
+        /** The node leaves the key to others for a while. */
         LEAVES
     }
 
     /** Asks who has the key or waits for it. */
     record Contenders(Key key) implements MoveMessage {}
 
-    /** The answer of one of them. {@code id} is where it takes requests. */
+    /** The answer to {@link Contenders}. Requests to the sender are addressed to its {@code id}. */
     record Contends(String id, Key key, Share share, String node) implements MoveMessage {}
 
-    /** Asks one of them to leave the key to others. {@code asker} is for its log. */
+    /** Asks the contender {@code id} to leave the key to others. {@code asker} is for its log. */
     record Leave(String id, Key key, long nanos, String asker) implements MoveMessage {
         static final long LONGEST_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -39,10 +39,10 @@ public sealed interface MoveMessage {
         }
     }
 
-    /** Nothing may run on that node, or under that key, from now on. The lock service remembers the same text. */
+    /** Begins a standstill. The lock service stores the same text as a note. */
     record Begin(Standstill what) implements MoveMessage {}
 
-    /** Ends a standstill. {@code at} tells this request from others, and {@code asker} is for the logs. */
+    /** Ends a standstill. {@code at} distinguishes this request from others, and {@code asker} is for the logs. */
     record End(Kind kind, String name, Instant at, String asker) implements MoveMessage {
         public End {
             MessageCodec.check(asker);
@@ -54,13 +54,16 @@ public sealed interface MoveMessage {
         }
     }
 
-    /** The answer to both of a node that they concern. {@code busy} is whether something is still to be stopped there. */
+    /**
+     * A concerned node's answer to {@link Begin} and {@link End}. {@code busy} tells whether it still has to stop
+     * something.
+     */
     record Obeys(String id, String about, boolean busy, String node) implements MoveMessage {}
 
     /** Asks which standstills nodes obey. */
     record Standstills() implements MoveMessage {}
 
-    /** One of the answers. */
+    /** One standstill, in answer to {@link Standstills}. */
     record Present(Standstill what) implements MoveMessage {}
 
     /** Returns the id of a standstill's note in the lock service. All nodes and versions compute the same id. */
@@ -81,7 +84,7 @@ public sealed interface MoveMessage {
         }
     }
 
-    /** As few texts as hold all these messages. */
+    /** Packs the messages into as few texts as possible. */
     static List<String> write(List<MoveMessage> messages) {
         return MessageCodec.texts(messages.stream().map(MoveMessage::write).toList());
     }
@@ -134,7 +137,7 @@ public sealed interface MoveMessage {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Leaves out what is none of these. */
+    /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
     static List<MoveMessage> parse(String text) {
         return MessageCodec.read(text, MoveMessage::parse);
     }

@@ -59,13 +59,13 @@ public final class PlacementMachine {
     public enum Stage {
         /** A child is here, and {@link #GIVES} does not apply. */
         RUNS,
-        /** It has the key, and waits before it starts the child. */
+        /** The node has the key, and waits before it starts the child. */
         SETTLES,
-        /** It stops the child, so that any other node can get the key. */
+        /** The node stops the child, so that any other node can get the key. */
         GIVES,
-        /** It wants the key. It may be leaving the key to the next node for a moment. */
+        /** The node wants the key. It may be leaving the key to the next node for a moment. */
         WAITS,
-        /** It does not want the key at present, for example because it is drained. */
+        /** The node does not want the key at present, for example because it is drained. */
         LEAVES
     }
 
@@ -91,7 +91,7 @@ public final class PlacementMachine {
         private int[] keys = {};
         private boolean isDescribed;
         private long heardAt;
-        /** When this node forgets the peer, unless the peer speaks before. */
+        /** The time at which this node forgets the peer, unless the peer sends something before. */
         private long silentAt = NEVER;
 
         Peer(String id, String name) {
@@ -115,7 +115,7 @@ public final class PlacementMachine {
         }
     }
 
-    /** A key for which this node chooses the next one. It is giving the key up, or has just got it and settles. */
+    /** A key whose next node this node chooses. This node is giving the key up, or has just got it and settles. */
     private static final class Offer {
         private final Stage stage;
         private final long madeAt;
@@ -177,19 +177,19 @@ public final class PlacementMachine {
         return actions;
     }
 
-    /** Takes leave of the other nodes. Call this when all singletons here have closed. */
+    /** Tells the other nodes that this one is gone. Call this when all singletons here have closed. */
     List<Action> end() {
         actions = new ArrayList<>();
         leave();
         return actions;
     }
 
-    /** Makes this node ask the others when it speaks next, because it may have missed messages. */
+    /** Makes this node ask the others in its next message, because it may have missed messages. */
     void askAgain() {
         asks = true;
     }
 
-    /** When to call {@link #on} again if nothing happens before. */
+    /** The time of the next call of {@link #on}, if nothing happens before. */
     long wakeAt() {
         return wakeAt;
     }
@@ -292,7 +292,7 @@ public final class PlacementMachine {
      */
     private @Nullable Peer passOn(Part part, Offer offer, long now) {
         if (offer.dueAt == Long.MIN_VALUE) {
-            boolean stays = promised.containsKey(hash(part)); // or nodes could pass it to and fro
+            boolean stays = promised.containsKey(hash(part)); // or nodes could pass the key back and forth
             asks |= !stays && !peers.isEmpty();
             offer.dueAt = stays ? NEVER : plus(now, ANSWER_NANOS);
         }

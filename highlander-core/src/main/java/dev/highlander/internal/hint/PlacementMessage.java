@@ -15,7 +15,9 @@ public sealed interface PlacementMessage {
     /** The most keys in one message, so that it fits in a text. */
     int MOST_KEYS = 900;
 
-    /** The node has or is about to get that many singletons. If it {@code asks}, the others describe themselves, too. */
+    /**
+     * The node has or is about to get this many singletons. If it {@code asks}, the others describe themselves, too.
+     */
     record Has(String id, String node, int singletons, boolean asks) implements PlacementMessage {}
 
     /** The node has these keys or waits for them. The {@code first} message replaces its earlier list, and the others add to it. */
@@ -24,7 +26,7 @@ public sealed interface PlacementMessage {
     /** The node should get these keys, which are about to come free. */
     record Next(String id, List<Integer> keys) implements PlacementMessage {}
 
-    /** The node takes no part any more. It has closed all its singletons, or has too many. */
+    /** The node no longer takes part. It has closed all its singletons, or has too many. */
     record Gone(String id) implements PlacementMessage {}
 
     /** Never change this: nodes of all versions must compute the same hash. */

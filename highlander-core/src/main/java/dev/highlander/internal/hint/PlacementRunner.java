@@ -28,7 +28,7 @@ public final class PlacementRunner {
 
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000L;
     private static final int MANY = 1000;
-    /** How many times as long as a look the rest after it takes at least. */
+    /** With {@link #MANY} singletons, the rest after a look lasts at least this many times as long as the look. */
     private static final long REST = 4;
 
     private final Locks locks;
@@ -41,7 +41,7 @@ public final class PlacementRunner {
     private Agenda.@Nullable Timer timer;
     private long lookAt = Long.MAX_VALUE;
     private boolean looksNext;
-    /** A node with thousands of singletons looks less often, or its children would wait for that. */
+    /** A node with thousands of singletons rests after each look, or the looks would delay its children. */
     private long restsUntil;
 
     /** {@code singletons} returns the singletons that are open now. */

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** A {@link Location} as somebody has told it. */
+/** A {@link Location} that a node or the lock service has reported. */
 public record ReportedLocation(
         Key key,
         boolean isKnown,
@@ -19,7 +19,7 @@ public record ReportedLocation(
         Optional<Instant> since)
         implements Location {
 
-    /** A node has the key. */
+    /** Returns the location of a key that {@code node} has. */
     public static ReportedLocation at(
             Key key,
             String node,
@@ -47,7 +47,7 @@ public record ReportedLocation(
                 key, false, Optional.empty(), false, Optional.empty(), OptionalLong.empty(), Optional.empty());
     }
 
-    /** Whether both may tell of the same term. Not everybody knows its token. */
+    /** Whether both reports may concern the same term. A report may lack the token. */
     boolean mayBeTermOf(ReportedLocation other) {
         return node.equals(other.node)
                 && (token.isEmpty() || other.token.isEmpty() || token.getAsLong() == other.token.getAsLong());

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells other nodes what this one has to do with a key, and does what they ask: it leaves a key to others, or runs nothing until it may.
- * Nobody can make it start or keep anything.
+ * Answers the questions and requests of a {@link Requester}. On request, this node leaves a key to others or obeys a
+ * standstill. No request can make it start or keep anything.
  */
 public final class RequestHandler {
     /** A logger of its own, so that the command line can tell people who has asked. */
@@ -41,18 +41,21 @@ public final class RequestHandler {
 
     private static final int MOST_REMEMBERED = 100;
 
-    /** There may be several of these in a process. */
+    /** Identifies this handler, because a process may have several. */
     private final String id = UUID.randomUUID().toString();
 
     private final Locks locks;
     private final Supplier<List<LocalSingleton>> singletons;
     private final KnownStandstills standstills;
-    /** The latest requests about standstills, on the thread of the lock service. Their repetitions must not undo newer ones. */
+    /**
+     * The latest requests about standstills, so that a repeated request does not undo a newer one. Used on the thread
+     * of the lock service.
+     */
     private final Set<MoveMessage> done = new LinkedHashSet<>();
 
     private @Nullable Subscription subscription; // guarded by this
 
-    /** {@code singletons} gives those that are open now. */
+    /** {@code singletons} returns the singletons that are open now. */
     public RequestHandler(Locks locks, Supplier<List<LocalSingleton>> singletons) {
         this.locks = locks;
         this.singletons = singletons;
@@ -77,7 +80,7 @@ public final class RequestHandler {
                 told.close();
                 reached.close();
             };
-        } else if (!some && subscription != null && standstills.all().isEmpty()) { // or its end would not be heard
+        } else if (!some && subscription != null && standstills.all().isEmpty()) { // or the end of the standstill would be missed
             subscription.close();
             subscription = null;
         }
@@ -88,7 +91,7 @@ public final class RequestHandler {
         singletons.get().forEach(LocalSingleton::standstillsChanged);
     }
 
-    /** Nodes that have heard of an end that this one has missed repeat it when they hear what stands still here. */
+    /** Announces this node's standstills after a reconnect. If one has ended meanwhile, other nodes repeat its end. */
     private void reached(Condition condition) {
         if (condition.isReached()) {
             locks.messages().ifPresent(nodes -> MessageCodec.send(nodes, MoveMessage.write(present())));
@@ -99,7 +102,7 @@ public final class RequestHandler {
         return standstills.all().stream().<MoveMessage>map(Present::new).toList();
     }
 
-    /** On the thread of the lock service. */
+    /** Runs on the thread of the lock service. */
     private void hear(Messages nodes, String text) {
         List<MoveMessage> answers = new ArrayList<>();
         for (MoveMessage message : MoveMessage.parse(text)) {
@@ -130,7 +133,7 @@ public final class RequestHandler {
                 + DurationText.of(Duration.ofNanos(request.nanos()));
         for (LocalSingleton singleton : of(request.key())) {
             if (singleton.share() != Share.LEAVES
-                    && request.nanos() > 0) { // a move asks again and again, which is one request
+                    && request.nanos() > 0) { // a move repeats its request; log it once
                 singleton.report(() -> LOG.log(Level.INFO, singleton.key() + ": " + line));
             }
             if (request.nanos() > MoveMachine.MAKE_WAY_NANOS) {
@@ -167,7 +170,7 @@ public final class RequestHandler {
         return obeys(request.kind(), request.name());
     }
 
-    /** The latest request about {@code what}, if it has ended that. */
+    /** Returns the latest request about {@code what}, if that request has ended it. */
     private Optional<MoveMessage> missedEnd(Standstill what) {
         return done.stream()
                 .filter(each -> StandstillMachine.about(each).equals(MoveMessage.idOf(what)))
@@ -175,7 +178,7 @@ public final class RequestHandler {
                 .filter(latest -> latest instanceof End end && end.at().isAfter(what.since()));
     }
 
-    /** The answer of this node, if it is the one that was named or has to do with the key. */
+    /** Returns this node's answer, if it is the named node or has a singleton of the named key. */
     private Optional<MoveMessage> obeys(Kind kind, String name) {
         List<LocalSingleton> concerned = kind == Kind.NODE ? singletons.get() : of(Key.parse(name));
         if (kind == Kind.NODE ? !standstills.isHere(name) : concerned.isEmpty()) {

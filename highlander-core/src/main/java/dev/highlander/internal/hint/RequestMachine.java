@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what to say to other nodes, so that they do what somebody asks.
+ * Decides which messages to send, so that other nodes carry out a request.
  *
  * @param <R> the result
  */
 interface RequestMachine<R> {
-    /** Gets what was heard, and returns what to say to all nodes. */
+    /** Takes the messages that have arrived, and returns the messages to send to all nodes. */
     List<MoveMessage> on(List<MoveMessage> heard, long now);
 
     /** The time of the next call of {@link #on}, if nothing is heard before. */

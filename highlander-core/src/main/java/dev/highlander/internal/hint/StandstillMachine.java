@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Tells all nodes of a standstill, or of its end, and decides when they have obeyed. Messages and the time go in, messages come out. There
  * are no threads, no I/O and no clock.
  *
- * <p>The request is repeated every {@link MoveMachine#ROUND_NANOS}, since messages may get lost. Nobody knows how many nodes there are. So
- * this listens for a while even if all who have answered so far run nothing.
+ * <p>The request is repeated every {@link MoveMachine#ROUND_NANOS}, since messages may get lost. Nobody knows how many
+ * nodes there are. So the machine listens for a while, even if all nodes that have answered run nothing.
  */
 final class StandstillMachine implements RequestMachine<Compliance> {
     private final MoveMessage request;
@@ -32,7 +32,7 @@ final class StandstillMachine implements RequestMachine<Compliance> {
 
     /**
      * @param request a {@link Begin} or an {@link End}
-     * @param lasting for the result
+     * @param lasting whether the lock service has stored the request; it is copied to the result
      */
     StandstillMachine(MoveMessage request, boolean lasting, long now, long listenUntil, long endAt) {
         this.request = request;

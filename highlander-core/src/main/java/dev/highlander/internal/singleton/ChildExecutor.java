@@ -7,14 +7,14 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * What has to be done soon and can be held up by what is not ours: to start, stop and kill children. A thread factory may
- * block, and so does {@link Thread#interrupt} while the file or socket that it closes has not let go.
+ * Starts, stops and kills children. These tasks are urgent, but foreign code can block them. A thread factory may
+ * block, and so does {@link Thread#interrupt} while it closes a busy file or socket.
  *
- * <p>They are done one after the other, on a thread that is there already, since a new one may get its turn late. Where one
- * of them holds that up, a new thread does the rest.
+ * <p>The tasks run in order on an existing thread, because a new thread may be scheduled late. If a task blocks that
+ * thread, a new thread runs the rest.
  */
 final class ChildExecutor implements Executor {
-    /** For how long one errand may hold up the others. */
+    /** How long one task may block the others. */
     static final long PATIENCE_NANOS = 20_000_000;
 
     private final Time time;
@@ -27,7 +27,7 @@ final class ChildExecutor implements Executor {
     private long begun;
     private boolean watched;
 
-    /** {@code watch} does nothing that could be held up. */
+    /** {@code watch} checks for a blocked task, so it must never block itself. */
     ChildExecutor(Time time, String name, Agenda watch) {
         this.time = time;
         this.name = name;
@@ -75,10 +75,10 @@ final class ChildExecutor implements Executor {
         Agenda next;
         try {
             next = time.agenda(name);
-        } catch (Throwable t) { // no thread to be had: the next look may have more luck
+        } catch (Throwable t) { // no thread is available; the next check tries again
             return;
         }
-        worker.close(); // once it has done what holds it up
+        worker.close(); // its thread ends when the blocked task returns
         worker = next;
         waiting.forEach(errand -> next.execute(this::next));
     }

@@ -33,7 +33,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     private volatile long killedAt = Long.MAX_VALUE;
     private volatile boolean ended;
 
-    /** {@code errands} is where {@link #begin}, {@link #stop} and {@link #kill} are called. */
+    /** {@code executor} runs {@link #begin}, {@link #stop} and {@link #kill}. */
     ChildUnderTerm(
             ChildSpec spec,
             HeldTerm term,
@@ -115,7 +115,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         new StopHooks(spec.id(), time, hooks, why, ask).start();
     }
 
-    /** Kills the child. One that was never asked to end still has its hooks run. */
+    /** Kills the child. Its hooks still run if it was never asked to end. */
     void kill(StopReason why) {
         term.kill();
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
@@ -126,12 +126,12 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         killedAt = time.nanos();
     }
 
-    /** When the kill reached the child; {@link Long#MAX_VALUE} before that. */
+    /** The time at which the kill reached the child; {@link Long#MAX_VALUE} before that. */
     long killedAt() {
         return killedAt;
     }
 
-    /** True before the machine hears of the end, which may wait behind the news of many other children. */
+    /** Whether the child has ended. The machine may hear of it later, behind the events of many other children. */
     boolean hasEnded() {
         return ended;
     }

@@ -6,8 +6,8 @@ import static dev.highlander.time.Time.plus;
  * Decides when to halt for a child that has had no time to obey its kill, as after a freeze. The child gets {@link #OBEYS_NANOS}
  * from its own kill, in time that the process really runs.
  *
- * <p>The caller looks every {@link #SLICE_NANOS}. A look counts as one slice however late it comes, so a further freeze, a garbage
- * collection or a used-up processor quota takes no more than that from the child.
+ * <p>The caller checks every {@link #SLICE_NANOS}. A check counts as one slice however late it comes. So a further
+ * freeze, a garbage collection or an exhausted processor quota costs the child one slice at most.
  */
 final class HaltReprieve {
     /** How long a child that obeys its kill takes to end. */
@@ -15,7 +15,10 @@ final class HaltReprieve {
 
     static final long SLICE_NANOS = 5_000_000L;
 
-    /** Most children have ended by then. A thread dump for each of them would take the processor from the others. */
+    /**
+     * The delay before the warning. Most children have ended by then, and a thread dump for each would slow down the
+     * others.
+     */
     private static final long WARN_NANOS = 15_000_000L;
 
     enum Verdict {

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the child of a term from the hold that its lock service has granted. */
+/** The {@link Term} that a child sees. Its answers come from the hold that the lock service has granted. */
 final class HeldTerm implements Term {
     private final Hold hold;
     private final String node;
@@ -26,7 +26,7 @@ final class HeldTerm implements Term {
     private final Function<String, RuntimeException> notHeld;
     private final long token;
     private final Instant since;
-    /** By places of their own: the same code may be given twice, and taken back once. */
+    /** The stop hooks, each under a key of its own: the same code may be added twice and removed once. */
     private final Map<Object, Consumer<StopReason>> hooks = new LinkedHashMap<>();
 
     private @Nullable StopReason stopping;
@@ -49,7 +49,7 @@ final class HeldTerm implements Term {
         this.since = since;
     }
 
-    /** The same term for another child, while this one is over. */
+    /** Ends this object, and returns a new one of the same term for the next child. */
     HeldTerm again() {
         end();
         return new HeldTerm(hold, node, time, notHeld, since);
@@ -150,17 +150,17 @@ final class HeldTerm implements Term {
         whenPublished.run();
     }
 
-    /** When it was last told of; {@link Long#MIN_VALUE} for never. */
+    /** The time of the latest report of progress; {@link Long#MIN_VALUE} if there was none. */
     long progressedAt() {
         return progressedAt;
     }
 
-    /** The key may be another's from now on. */
+    /** Ends the term. Another node may hold the key from now on. */
     void end() {
         over = true;
     }
 
-    /** The hooks to run, in the order given; none the second time. */
+    /** Returns the hooks to run, in the order given. A second call returns none. */
     List<Consumer<StopReason>> takeHooks(StopReason why) {
         synchronized (hooks) {
             List<Consumer<StopReason>> taken =

@@ -3,15 +3,15 @@ package dev.highlander.internal.singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.internal.thread.Daemons;
 
-/** Ends this process the hard way. */
+/** Halts this JVM, without shutdown hooks. Tests replace it. */
 public interface JvmHalt {
-    /** Writes down, for those who ask later, what every thread is doing; returns at once. */
+    /** Writes a thread dump for later diagnosis. Returns at once. */
     void prepare(String why);
 
     /** Begins to halt; returns at once, since a halt can take long and other children still have to be stopped. */
     void now();
 
-    /** The real one. */
+    /** Returns the implementation that really halts. */
     static JvmHalt real() {
         return new JvmHalt() {
             @Override
@@ -25,7 +25,7 @@ public interface JvmHalt {
                 try {
                     Daemons.shared("highlander-halt", () -> Runtime.getRuntime().halt(WhenStuck.EXIT_STATUS))
                             .start();
-                } catch (OutOfMemoryError e) { // there is no thread to be had: then this one
+                } catch (OutOfMemoryError e) { // no new thread is available, so halt on this one
                     Runtime.getRuntime().halt(WhenStuck.EXIT_STATUS);
                 }
             }

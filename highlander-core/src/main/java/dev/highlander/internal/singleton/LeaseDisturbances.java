@@ -1,10 +1,12 @@
 package dev.highlander.internal.singleton;
 
 /**
- * Follows what steps of the wall clock and pauses of the process have taken from the lease of one hold. It reads no clock.
+ * Measures how much steps of the wall clock and pauses of the process have taken from the lease of one hold. It reads
+ * no clock.
  *
- * <p>A hold counts every leap of the wall clock against its lease, and does not tell when its last check was sent. But a deadline
- * that it has shown once stays true by the boot clock, less what the machine has slept since.
+ * <p>A hold counts every leap of the wall clock against its lease, and does not tell when its last check was sent. But
+ * a deadline that the hold has shown once stays true by the boot clock, minus the time that the computer has slept
+ * since.
  */
 final class LeaseDisturbances {
     /** Timers are late by less than this on a healthy machine. */
@@ -19,7 +21,7 @@ final class LeaseDisturbances {
     private long late;
 
     /**
-     * Takes in the present deadline of the hold, with {@code Time.leap()} and {@code Time.steps()} of the same moment.
+     * Records the present deadline of the hold, with {@code Time.leap()} and {@code Time.steps()} of the same moment.
      *
      * @param lateNanos how long ago the caller's timer was due
      */
@@ -45,7 +47,7 @@ final class LeaseDisturbances {
         late = 0;
     }
 
-    /** By how much the lease would certainly last longer if the wall clock had not been set forward. */
+    /** The time by which the lease would certainly last longer if the wall clock had not been set forward. */
     long stepped() {
         return stepped;
     }
@@ -55,7 +57,7 @@ final class LeaseDisturbances {
         return stepped > 0 ? step : 0;
     }
 
-    /** How far the wall clock has leapt where a suspend is possible. */
+    /** The sum of the leaps of the wall clock that may have been a suspend. */
     long slept() {
         return slept;
     }

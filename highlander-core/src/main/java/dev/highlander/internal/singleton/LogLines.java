@@ -11,7 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Puts what becomes of a singleton into words for people who don't know the code. */
+/** Writes the log lines about a singleton, for readers who don't know the code. */
 final class LogLines {
     /** A line of the log. A {@code cause} is logged with its stack trace. */
     record Line(Level level, String text, @Nullable Throwable cause) {
@@ -23,7 +23,7 @@ final class LogLines {
     private LogLines() {}
 
     /**
-     * Tells a change of state, unless it is of no interest by itself.
+     * Returns the line for a change of state; empty if the change needs none.
      *
      * @param aside how long this node leaves the key to others after the change
      */
@@ -46,7 +46,7 @@ final class LogLines {
                                         .orElse(""));
                     case CLOSED -> change.from().hasChild() ? ended(change, "") : null;
                     case SETTLING, STUCK ->
-                        null; // The journal tells how long the first takes, and what the second means.
+                        null; // SingletonReporter logs these two states, with more detail.
                 });
     }
 
@@ -92,7 +92,10 @@ final class LogLines {
         };
     }
 
-    /** Names what the machine has done to a lease, in sentences that follow another. Empty if it has done nothing. */
+    /**
+     * Describes what clock steps and pauses have cost the lease, in sentences to append to a line. Empty if they cost
+     * nothing.
+     */
     static String disturbed(LeaseDisturbances seen) {
         String text = "";
         if (seen.step() > 0) {

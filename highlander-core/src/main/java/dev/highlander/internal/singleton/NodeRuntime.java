@@ -21,14 +21,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The three threads that the singletons of one {@link Highlander} share while there are any: one decides and watches
- * deadlines, and does no I/O and no foreign code; one starts and stops children; the last logs and calls listeners.
+ * The state that the singletons of one {@link Highlander} share: the handlers of hints, and three threads that exist
+ * while a singleton is open.
+ *
+ * <p>The decisions thread runs the machines and watches deadlines; it does no I/O and runs no foreign code. The second
+ * thread starts and stops children. The third logs and calls listeners.
  */
 public final class NodeRuntime {
     private final Locks locks;
     private final Time time;
     private final System.Logger log;
-    /** For the shared threads, which must not keep that of whichever application opened the first singleton. */
+    /**
+     * The class loader for the shared threads. They must not keep the loader of whichever application opened the first
+     * singleton.
+     */
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
     private final Function<String, RuntimeException> notHeld;
@@ -41,7 +47,7 @@ public final class NodeRuntime {
     private long steps;
 
     /**
-     * Where a runner does its work.
+     * The shared threads, and the placement that runs on them.
      *
      * @param decisions decides and watches deadlines
      * @param errands starts and stops children
@@ -79,7 +85,7 @@ public final class NodeRuntime {
         return requests.standstills();
     }
 
-    /** Others see the runner when it is complete. */
+    /** Makes a runner and adds it to the open ones. Other threads see it only when it is complete. */
     public SingletonRunner enter(Function<Threads, SingletonRunner> make) {
         return Daemons.callWith(loader, () -> add(make));
     }
@@ -129,7 +135,7 @@ public final class NodeRuntime {
         if (open.remove(runner) && open.isEmpty() && shared != null) {
             threads = null;
             shared.placements.end();
-            // After what is still to be done: a hold that was granted meanwhile has to be released.
+            // Close after the queued work, because a hold that was granted meanwhile has to be released.
             shared.decisions.execute(() -> {
                 shared.errands.close();
                 shared.decisions.close();
@@ -161,8 +167,8 @@ public final class NodeRuntime {
     }
 
     /**
-     * A suspended machine wakes with its timers as late as it slept, since threads wait by the monotonic clock: so this
-     * looks at the other one often enough.
+     * Polls for leaps of the wall clock. Threads wait by the monotonic clock, so after a suspend their timers would be
+     * late by its length.
      */
     private void watchForSuspend(Agenda agenda, Lease lease) {
         long every = Math.min(100_000_000L, lease.margin() / 2);

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A runner as its user sees it. */
+/** The public view of a {@link SingletonRunner}. */
 public record OpenSingleton(SingletonRunner runner) implements Singleton {
     @Override
     public Key key() {
@@ -108,9 +108,9 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     @Override
     public CompletionStage<Exit> closed() {
         CompletableFuture<Exit> closed = runner.ended();
-        // What depends on it would else hold up the thread that watches the deadlines of all.
+        // Dependent actions must not run on the decisions thread, which watches the deadlines of all singletons.
         CompletableFuture<Exit> told = closed.thenApplyAsync(exit -> exit, runner.journal()::execute);
-        if (closed.isDone()) { // and there may be nobody left to tell it
+        if (closed.isDone()) { // the thread of listeners may have ended
             told.complete(closed.join());
         }
         return told.minimalCompletionStage();
@@ -137,7 +137,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         return runner.hashCode();
     }
 
-    /** Asks for what {@link #close} waits for. */
+    /** Begins to close, and does not wait. */
     public void beginToClose() {
         runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
     }
@@ -148,7 +148,8 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         boolean interrupted = false;
         try {
             while (true) {
-                // Asked again after an interrupt: who closes may be a child that has just begun, and is not known yet.
+                // Check again after an interrupt: the caller may be a child that has just begun and was not known
+                // before.
                 if (runner.owns(Thread.currentThread())) {
                     return;
                 }
@@ -156,7 +157,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
                     runner.await(state -> state == State.CLOSED || state == State.STUCK, Long.MAX_VALUE);
                     break;
                 } catch (InterruptedException e) {
-                    interrupted = true; // a child must not be left behind because its closer is in a hurry
+                    interrupted = true; // keep waiting, or the child would be left behind
                 }
             }
         } finally {

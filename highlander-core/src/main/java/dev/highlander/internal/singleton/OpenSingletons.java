@@ -17,21 +17,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The singletons that are open in this JVM, of which some are closed in an orderly way when it shuts down, with the locks
- * of all whose Highlander has the hook; those in a supervisor are its to close.
+ * The singletons that are open in this JVM, and the shutdown hook that closes them and their locks. A wrapped singleton
+ * is closed by its supervisor instead.
  */
 public final class OpenSingletons {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     private static final Map<OpenSingleton, Closer> OPEN = new LinkedHashMap<>();
-    /** Given to the JVM only while there is something to close: else an undeployed application would never be garbage. */
+    /**
+     * Registered only while there is something to close. Otherwise an undeployed application would never be garbage.
+     */
     private static final Thread HOOK = Daemons.shared("highlander-shutdown", OpenSingletons::closeAll);
 
     private static int toClose;
 
-    /** Who closes a singleton when the JVM shuts down. */
+    /** The party that closes a singleton when the JVM shuts down. */
     public enum Closer {
         HOOK,
-        /** And then the hook closes its locks. */
+        /** Its supervisor closes the singleton, and then the hook closes its locks. */
         SUPERVISOR,
         SOMEBODY_ELSE
     }
@@ -45,7 +47,7 @@ public final class OpenSingletons {
                 try {
                     Runtime.getRuntime().addShutdownHook(HOOK);
                 } catch (IllegalStateException e) {
-                    // The JVM is going down already; its end releases what this would have.
+                    // The JVM is already shutting down, and its end releases the key.
                     LOG.log(Level.DEBUG, "Opened during shutdown: {0}", singleton.key());
                 }
             }
@@ -59,7 +61,7 @@ public final class OpenSingletons {
                 try {
                     boolean unused = Runtime.getRuntime().removeShutdownHook(HOOK);
                 } catch (IllegalStateException e) {
-                    // It runs.
+                    // The hook is already running.
                 }
             }
         }
@@ -84,8 +86,9 @@ public final class OpenSingletons {
     }
 
     /**
-     * Supervisors first, which close the singletons in them. All others are asked first, the latest first; then waited
-     * for; and then their locks, which tell the other nodes; but not those of what somebody else has to close.
+     * Closes supervisors first, which close their wrapped singletons. Then asks all other singletons to stop, the
+     * latest first, and waits for them. Closes their locks last, which tells the other nodes. Locks stay open if a
+     * supervisor without the hook still uses them.
      */
     public static void closeAll() {
         // Without lambdas: this runs once in a JVM, and other nodes wait for it meanwhile.

@@ -3,15 +3,15 @@ package dev.highlander.internal.singleton;
 import static dev.highlander.time.Time.plus;
 
 /**
- * For how long a child has shown no progress, as seen by a process that may have been frozen itself.
+ * Measures how long a child has reported no progress, in a process that may have been frozen itself.
  *
- * <p>Whoever uses this looks every quarter of the time that a child may be silent. A look that comes later than after half
- * of that time shows that the process did not run, and its child as little: the time since the look before does not count.
+ * <p>The caller checks every quarter of the allowed time. A check that comes after more than half of that time shows
+ * that the process was frozen, and its child too. The time since the previous check then does not count.
  */
 class ProgressWatch {
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Of a child that promises no progress: there is nothing to remember. */
+    /** The watch for a child that promises no progress. It has no state, so all such children share it. */
     private static final ProgressWatch ALLOWED = new ProgressWatch(NEVER) {
         @Override
         void begin(long now) {}
@@ -29,7 +29,9 @@ class ProgressWatch {
     private long lookedAt;
     private long endsAt = NEVER;
 
-    /** Of at most that many nanoseconds; {@link Long#MAX_VALUE} for any number. */
+    /**
+     * Returns a watch that allows {@code allowed} nanoseconds without progress; {@link Long#MAX_VALUE} for no limit.
+     */
     static ProgressWatch of(long allowed) {
         return allowed == NEVER ? ALLOWED : new ProgressWatch(allowed);
     }
@@ -56,7 +58,7 @@ class ProgressWatch {
         return endsAt != NEVER && now >= endsAt;
     }
 
-    /** When to look again. */
+    /** The time of the next check. */
     long lookAt() {
         return allowed == NEVER ? NEVER : Math.min(endsAt, plus(lookedAt, allowed / 4));
     }

@@ -12,19 +12,19 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a singleton whose child has ended by itself: restarts within an intensity, in place or not, and a time to
- * stand aside for one that keeps ending.
+ * Decides what follows when a singleton's child has ended by itself: a restart in place, a restart after a wait, or a
+ * time to stand aside.
  *
- * <p>One for all the runs of a wrapped child in this JVM, so that a restart by its supervisor is not forgotten.
+ * <p>All runs of a wrapped child in this JVM share one policy, so that restarts by its supervisor count too.
  */
 public final class RestartPolicy implements Restarts {
     /**
-     * How much is borne.
+     * The limit on restarts.
      *
-     * @param most this many restarts within the window
-     * @param windowNanos the time in which they are counted
-     * @param inPlace whether these are done here, under the same term
-     * @param standAsideNanos how long another node is left to try when there would be more; 0 for never
+     * @param most the number of restarts that are allowed within the window
+     * @param windowNanos the time in which restarts are counted
+     * @param inPlace whether restarts happen here, under the same term
+     * @param standAsideNanos how long the key is left to other nodes when the limit is exceeded; 0 for not at all
      */
     public record Intensity(int most, long windowNanos, boolean inPlace, long standAsideNanos) {}
 
@@ -34,7 +34,7 @@ public final class RestartPolicy implements Restarts {
     private final DoubleSupplier random;
 
     // Guarded by this.
-    private @Nullable RestartWindow restarts; // none yet: of thousands of keys, few have any
+    private @Nullable RestartWindow restarts; // made at the first restart: of thousands of keys, few have one
     private int inARow;
     private boolean stoodAside;
 
@@ -45,7 +45,7 @@ public final class RestartPolicy implements Restarts {
         this.random = random;
     }
 
-    /** Refuses a time to stand aside that is out of range. */
+    /** Converts a time to stand aside to nanoseconds. Throws if it is out of range. */
     public static long nanosAside(Duration howLong) {
         if (howLong.isNegative() || howLong.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException(
@@ -54,12 +54,15 @@ public final class RestartPolicy implements Restarts {
         return howLong.toNanos();
     }
 
-    /** For a child that is restarted for ever, with backoff; {@code random} gives numbers in [0, 1). */
+    /**
+     * Returns the policy of a started child, which is restarted for ever, with backoff. {@code random} gives numbers in
+     * [0, 1).
+     */
     public static RestartPolicy started(Restart when, Intensity intensity, Backoff backoff, DoubleSupplier random) {
         return new RestartPolicy(when, intensity, backoff, random);
     }
 
-    /** For a child under a supervisor, which is told of its end. */
+    /** Returns the policy of a wrapped child, whose supervisor is told of its end. */
     public static RestartPolicy wrapped(Restart when, Intensity intensity) {
         return new RestartPolicy(when, intensity, null, () -> 0);
     }

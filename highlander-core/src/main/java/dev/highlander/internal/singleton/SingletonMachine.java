@@ -68,10 +68,13 @@ public final class SingletonMachine {
 
         record StepDown(long until) implements Event {}
 
-        /** From now on this node may not have the key, or it may again. */
+        /** A standstill begins or ends. During it, this node may not have the key. */
         record Standstill(boolean begins) implements Event {}
 
-        /** Until that time this node leaves the key to another one, unless a child is here. It replaces the last such time. */
+        /**
+         * This node leaves the key to another one until that time, unless a child is here. A deferral replaces the
+         * previous one.
+         */
         record Deferral(long until) implements Event {}
 
         record Progressed(long at) implements Event {}
@@ -79,7 +82,7 @@ public final class SingletonMachine {
         record Tick() implements Event {}
     }
 
-    /** What the runner has to do, in this order. */
+    /** An order to the runner. Actions are carried out in order. */
     sealed interface Action {
         record Claim() implements Action {}
 
@@ -114,7 +117,7 @@ public final class SingletonMachine {
     }
 
     /**
-     * How this singleton is run.
+     * The settings of one singleton.
      *
      * @param graceNanos how long an ordered stop may take before the kill
      * @param stopBudgetNanos the most that a stop may take when the key is lost
@@ -132,7 +135,7 @@ public final class SingletonMachine {
             Restarts restarts,
             long progressNanos,
             @Nullable LongFunction<Throwable> noProgress) {
-        /** For a child that reports no progress. */
+        /** Makes the policy of a child that reports no progress. */
         Policy(long graceNanos, long stopBudgetNanos, long marginNanos, boolean halt, Restarts restarts) {
             this(graceNanos, stopBudgetNanos, marginNanos, halt, restarts, NEVER, null);
         }
@@ -147,7 +150,7 @@ public final class SingletonMachine {
         default void ran(long ranFor) {}
     }
 
-    /** What follows when a child has ended by itself. */
+    /** The next step after a child has ended by itself. */
     sealed interface Next {
         /** Starts the child again under the same term. */
         record InPlace() implements Next {}
@@ -155,7 +158,7 @@ public final class SingletonMachine {
         /** Gives the key up, and claims it again after the pause. */
         record Later(long pauseNanos) implements Next {}
 
-        /** The same, but because the child keeps ending here: another node should try. */
+        /** Gives the key up for the pause, because the child keeps ending here and another node should try. */
         record Aside(long pauseNanos) implements Next {}
 
         /** Ends the singleton on this node. {@code loop} tells whether the child kept ending here. */
@@ -166,26 +169,26 @@ public final class SingletonMachine {
 
     private final Policy policy;
     private final ProgressWatch silence;
-    private List<Action> out = List.of(); // a list of its own only during a decision: thousands of keys may wait
+    private List<Action> out = List.of(); // allocated only during a decision: thousands of keys may wait
 
     private State state = State.STANDBY;
     private boolean claimed;
     private long claimAt = Long.MIN_VALUE; // the first call claims
     private long startedAt;
 
-    // Of the present hold, while there is one.
+    // The state of the present hold, while there is one.
     private boolean holding;
     private boolean lost;
     private long lostDeadBy;
 
-    // Of the present stop.
+    // The state of the present stop.
     private StopReason stopReason = StopReason.SHUTDOWN;
     private Reason stoppedFor = Reason.STOPPED;
     private long killAt;
     private boolean killed;
     private boolean halted;
     private boolean foundStuck;
-    private @Nullable Throwable failure; // the child's own, if the stop was begun for that
+    private @Nullable Throwable failure; // set if the child's own failure began the stop
     private boolean closing;
     private long standAsideUntil = Long.MIN_VALUE;
     private boolean standstill;
@@ -209,7 +212,7 @@ public final class SingletonMachine {
         return on(event, now, deadBy, 0);
     }
 
-    /** {@code stepped} is what steps of the wall clock have taken from {@code deadBy}. */
+    /** Handles an event. {@code stepped} is the time that steps of the wall clock have taken from {@code deadBy}. */
     List<Action> on(Event event, long now, long deadBy, long stepped) {
         out = new ArrayList<>();
         long endBy = endBy(now, deadBy, stepped);
@@ -246,7 +249,7 @@ public final class SingletonMachine {
         return actions;
     }
 
-    /** When the next {@link Event.Tick} is due, if no other event comes first. */
+    /** The time of the next {@link Event.Tick}, if no other event comes first. */
     long wakeAt(long deadBy) {
         return switch (state) {
             case STANDBY -> standstill ? NEVER : Math.max(claimAt, deferredUntil);
@@ -260,7 +263,7 @@ public final class SingletonMachine {
 
     private void granted() {
         if (holding) {
-            return; // against the rules of lock services, but what runs must keep its hold
+            return; // lock services must not grant twice, but a running child keeps its hold anyway
         }
         holding = true;
         lost = false;
@@ -353,7 +356,7 @@ public final class SingletonMachine {
             policy.restarts.ran(ranFor);
             leave(closing, standAsideUntil, Reason.STOPPED, own, now);
         } else if (own.isFailure() && now >= stopAt(deadBy)) {
-            policy.restarts.ran(ranFor); // what took the hold may have taken the child: a loss, not a failure
+            policy.restarts.ran(ranFor); // the cause of the loss may have ended the child, so this is no failure
             leave(false, now, Reason.EXPIRED, own, now);
         } else {
             endedByItself(own, policy.restarts.after(own, ranFor, now), now, deadBy);
@@ -411,7 +414,9 @@ public final class SingletonMachine {
         }
     }
 
-    /** Leaves the key to others. Of several such times, and of waits before a restart, the latest end counts. */
+    /**
+     * Leaves the key to others until {@code until}. If an earlier step-down or a backoff ends later, that end counts.
+     */
     private void stepDown(long until, long now) {
         standAsideUntil = Math.max(standAsideUntil, until);
         switch (state) {
@@ -430,7 +435,7 @@ public final class SingletonMachine {
         boolean changes = standstill != begins;
         standstill = begins;
         if (!changes || !begins) {
-            return; // the next look at what is due claims the key again
+            return; // watch() claims the key again
         }
         switch (state) {
             case STANDBY -> withdrawForNow(now);
@@ -456,7 +461,7 @@ public final class SingletonMachine {
         out.add(new Action.StopChild(why, at));
     }
 
-    /** Does what is due by now. */
+    /** Takes the steps that are due by now. */
     private void watch(long now, long deadBy, long endBy) {
         if (state == State.STANDBY && !standstill && now >= Math.max(claimAt, deferredUntil)) {
             claim();
@@ -494,7 +499,7 @@ public final class SingletonMachine {
         }
     }
 
-    /** A child that gets a reprieve is not blamed yet: the reprieve warns if it has to. */
+    /** Reports a stuck child. A child that gets a reprieve is not reported yet: the reprieve warns if it has to. */
     private void stuck(long now) {
         boolean halting = lost && policy.halt;
         if (!halting || now < haltAt() || !needsReprieve(now)) {
@@ -509,31 +514,37 @@ public final class SingletonMachine {
     }
 
     /**
-     * When a child whose key is lost must be dead. A step of the wall clock leaves it the time of one stop, within the lease as the
-     * boot clock counts it. It gets no more, because the step may be the only sign that a virtual machine was paused.
+     * The time by which a child whose key is lost must be dead. A step of the wall clock leaves it the time of one
+     * stop, within the lease as the boot clock counts it. It gets no more, because the step may be the only sign that a
+     * virtual machine was paused.
      */
     private long endBy(long now, long deadBy, long stepped) {
         long afterOneStop = plus(now, plus(policy.stopBudgetNanos, policy.marginNanos));
         return Math.max(deadBy, Math.min(plus(deadBy, stepped), afterOneStop));
     }
 
-    /** When the JVM must halt. Without a lease that is at once, since nothing tells how much time there is. */
+    /**
+     * The time at which the JVM must halt. Without a lease that is at once, since nothing tells how much time is left.
+     */
     private long haltAt() {
         return lostDeadBy == NEVER ? Long.MIN_VALUE : lostDeadBy - policy.marginNanos;
     }
 
-    /** When a stop must begin, so that the child is dead in time. */
+    /** The time at which a stop must begin, so that the child is dead in time. */
     private long stopAt(long deadBy) {
         return deadBy == NEVER ? NEVER : deadBy - policy.stopBudgetNanos - policy.marginNanos;
     }
 
-    /** When to kill after a loss. The last fifth of the budget is left for the kill to take effect. */
+    /** The time of the kill after a loss. The last fifth of the budget is left for the kill to take effect. */
     private long lossKillAt(long now) {
         long end = Math.min(plus(now, policy.stopBudgetNanos), lostDeadBy - policy.marginNanos);
         return Math.min(plus(now, policy.graceNanos), end - policy.stopBudgetNanos / 5);
     }
 
-    /** Only a halt must come before the lease ends. A report waits for the kill to take effect, also after a freeze. */
+    /**
+     * The time at which a killed child counts as stuck. Only a halt must come before the lease ends. A report waits for
+     * the kill to take effect, even after a freeze.
+     */
     private long stuckAt() {
         if (!lost || !policy.halt) {
             return plus(killAt, KILL_WAIT_NANOS);
@@ -555,7 +566,7 @@ public final class SingletonMachine {
         }
     }
 
-    /** Claims the key again as soon as nothing is against it. */
+    /** Withdraws the claim, and claims again as soon as no standstill or deferral forbids it. */
     private void withdrawForNow(long now) {
         if (claimed) {
             withdraw();

@@ -21,12 +21,15 @@ import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what becomes of a singleton, in the log and to listeners, on a thread that may be held up by either. */
+/**
+ * Reports the changes of a singleton to the log and to listeners. Both may block, so they run on the thread of
+ * listeners.
+ */
 final class SingletonReporter {
-    /** A wait that is over sooner is not worth a line. */
+    /** A shorter wait is not logged. */
     private static final long BRIEF_NANOS = 300_000_000L;
 
-    /** How often a standby looks whether the lock service is ready, which costs nothing. */
+    /** How often a standby checks whether the lock service is ready. The check needs no query. */
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000L;
 
     /** How often a standby asks the lock service for a holder that it does not know yet. */
@@ -45,7 +48,10 @@ final class SingletonReporter {
     private final Listeners<Transition> listeners = new Listeners<>();
     private final CountDownLatch endReported = new CountDownLatch(1);
 
-    /** Counts changes, on the thread of listeners. What was to be said of an earlier state is then dropped. */
+    /**
+     * Counts changes of state, so that a delayed line about an earlier state is dropped. Used on the thread of
+     * listeners.
+     */
     private long changes;
 
     SingletonReporter(Key key, String child, Locks locks, NodeRuntime control, Agenda events) {
@@ -62,7 +68,7 @@ final class SingletonReporter {
         return events.isCurrent();
     }
 
-    /** On the thread of listeners, after what they are still to be told. */
+    /** Runs {@code work} on the thread of listeners, after the events that are already queued. */
     void execute(Runnable work) {
         events.execute(work);
     }
@@ -99,7 +105,9 @@ final class SingletonReporter {
         events.execute(() -> tell(transition, wait));
     }
 
-    /** {@code cause} is empty, or tells what has cost the key or the child's time. */
+    /**
+     * {@code cause} names the clock step or pause that has cost the key or the child's time; empty if there was none.
+     */
     void stuck(boolean lost, boolean halting, String cause) {
         String then = !lost
                 ? "This node keeps the key, so no other node runs it before the child or this process ends."
@@ -127,7 +135,9 @@ final class SingletonReporter {
         events.execute(() -> log.log(Level.ERROR, key + ": " + what, cause));
     }
 
-    /** Listeners hear of it even if the log can't be written, as for an exception whose own message throws. */
+    /**
+     * Listeners get the transition even if logging fails, as it does for an exception whose {@code getMessage} throws.
+     */
     private void tell(Transition transition, Optional<Duration> wait) {
         changes++;
         try {
@@ -165,7 +175,7 @@ final class SingletonReporter {
         log.log(Level.INFO, key + ": " + what);
     }
 
-    /** Does {@code work} after that time, unless the state has changed by then. */
+    /** Runs {@code work} after {@code nanos}, unless the state has changed by then. */
     private void later(long nanos, Runnable work) {
         long present = changes;
         events.at(Time.plus(locks.time().nanos(), nanos), () -> {
@@ -175,7 +185,7 @@ final class SingletonReporter {
         });
     }
 
-    /** Says behind whom this node stands by, once that is known. */
+    /** Logs which node holds the key, once that is known. */
     private void standBy(long asideNanos) {
         if (log.isLoggable(Level.INFO)) {
             later(Time.plus(asideNanos, BRIEF_NANOS), () -> askForHolder(false));
@@ -188,7 +198,7 @@ final class SingletonReporter {
             return;
         }
         if (locks.condition().phase() != Phase.READY) {
-            later(LOOK_AGAIN_NANOS, () -> askForHolder(false)); // The lock service tells what is wrong.
+            later(LOOK_AGAIN_NANOS, () -> askForHolder(false)); // The lock service logs its own problem.
             return;
         }
         long asked = changes;

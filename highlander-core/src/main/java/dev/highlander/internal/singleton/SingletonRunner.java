@@ -42,15 +42,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link SingletonMachine}: tells it what happens, and carries out its actions.
+ * Runs a {@link SingletonMachine}: passes events to it, and carries out its actions.
  *
- * <p>Everything here but the getters runs on the decisions thread of {@link NodeRuntime} and returns at once. What might block, such as
- * a child, runs on other threads.
+ * <p>Everything here but the getters runs on the decisions thread of {@link NodeRuntime} and returns at once. Code that
+ * might block, such as a child, runs on other threads.
  *
  * <p>The supervisor of a wrapped child sees this as a {@link Child}.
  */
 public final class SingletonRunner implements Child, LocalSingleton {
-    /** Those with a child here, unless a test turns their clock: it sees to their threads itself. */
+    /**
+     * The runners that have a child, for {@link #termOf}. Runners on a test's clock are left out, because that clock
+     * runs their threads.
+     */
     private static final Set<SingletonRunner> WITH_CHILD = ConcurrentHashMap.newKeySet();
 
     private final Key key;
@@ -115,7 +118,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         opened = true;
         int betterRanks = placement.rank(locks.node().name());
         if (betterRanks > 0) {
-            decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS)); // they may be starting, too
+            decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS)); // nodes of a better rank may be starting, too
         }
         standstillsChanged();
     }
@@ -125,7 +128,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         if (opened) { // otherwise open() calls this later
             decisions.execute(() -> {
                 handle(new Event.Standstill(mayNotRun()));
-                placements.lookSoon(); // others must not name a node that may not have the key
+                placements.lookSoon(); // or other nodes might name this one as the next holder
             });
         }
     }
@@ -196,7 +199,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         return state;
     }
 
-    /** What runs here: the spec is listed on a standby, too, and not alive. */
+    /** Lists the child. A standby lists it too, as not alive. */
     @Override
     public List<ChildInfo> children() {
         return List.of(new ChildInfo(spec.id(), spec.type(), state.hasChild()));
@@ -375,7 +378,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
             try {
                 perform(action);
             } catch (Throwable t) {
-                journal.broken(action, t); // the rest must be done all the same
+                journal.broken(action, t); // the remaining actions must still run
             }
         }
     }
@@ -409,13 +412,16 @@ public final class SingletonRunner implements Child, LocalSingleton {
         } else if (action instanceof Action.Changed changed) {
             changed(changed);
         } else if (action instanceof Action.Over over) {
-            OpenSingletons.forget(new OpenSingleton(this)); // before anybody hears of it
+            OpenSingletons.forget(new OpenSingleton(this)); // before anybody hears of the end
             closed.complete(over.exit());
             control.leave(this);
         }
     }
 
-    /** Does nothing without a child. Then its start has failed, and the machine is about to hear of that. */
+    /**
+     * Runs {@code task} on the child. Does nothing if there is none: its start has failed, and the machine is about to
+     * hear of that.
+     */
     private void withChild(Consumer<ChildUnderTerm> errand) {
         ChildUnderTerm present = child;
         if (present != null) {
@@ -451,7 +457,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         errands.execute(next::begin);
     }
 
-    /** Tells the machine what a child says, unless it is an earlier child. */
+    /** Passes an event of a child to the machine. Ignores events of earlier children. */
     private void tell(ChildUnderTerm about, Event event) {
         decisions.execute(() -> {
             if (child == about) {
@@ -548,7 +554,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         return next == State.STARTING && hold != null ? OptionalLong.of(hold.token()) : OptionalLong.empty();
     }
 
-    /** Waits until {@link #state()} is what is wanted; false when {@code nanos} are over by the real clock. */
+    /** Waits until {@link #state()} matches {@code wanted}. Returns false after {@code nanos} of real time. */
     boolean await(Predicate<State> wanted, long nanos) throws InterruptedException {
         long end = Time.plus(Time.system().nanos(), nanos);
         synchronized (closed) {
@@ -563,7 +569,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         }
     }
 
-    /** One place in the queue, and the hold that comes of it. What an earlier tenure hears is ignored. */
+    /** One claim, and the hold that it is granted. Events of an earlier tenure are ignored. */
     private final class Tenure implements Claimant {
         private volatile @Nullable Hold hold;
         /** A hold that the decisions thread has not seen yet. */
@@ -615,7 +621,10 @@ public final class SingletonRunner implements Child, LocalSingleton {
             });
         }
 
-        /** Releases a hold that is on its way. It has to be first: who waits for the end may close the locks next. */
+        /**
+         * Releases a hold that is on its way. This must come before the singleton ends, because its closer may close
+         * the locks next.
+         */
         void withdraw() {
             withdrawn = true;
             Hold late = incoming;

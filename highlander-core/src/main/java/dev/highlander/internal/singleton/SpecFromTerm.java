@@ -11,7 +11,7 @@ import java.util.function.Function;
 /**
  * A recipe for tasks and trees that are made from their term.
  *
- * @param isTask whether it is a task: a tree may start processes, and takes a while to come up
+ * @param isTask whether the child is a task. A tree may start processes, and takes a while to come up
  */
 public record SpecFromTerm(Function<? super Term, ChildSpec> child, boolean isTask) implements TermStart {
     public static SpecFromTerm task(String id, TermTask body) {

@@ -9,7 +9,7 @@ import dev.highlander.supervisor.Start;
  * start.
  *
  * @param id the id of the child
- * @param recipe how it is started
+ * @param recipe the recipe that starts the child
  */
 public record StartWithTerm(String id, TermStart recipe) implements Start {
     @Override

@@ -65,7 +65,7 @@ final class StopHooks {
     private void fork(Runnable work) {
         try {
             time.fork(child + "-on-stop", work);
-        } catch (Throwable t) { // no thread is available: better late than never
+        } catch (Throwable t) { // no thread is available, so run the hook on this one
             work.run();
         }
     }

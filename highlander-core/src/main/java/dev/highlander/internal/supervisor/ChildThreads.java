@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A clock whose forks are the threads of one child. The child's factory makes them. Without a factory, they are daemon
- * threads with the child's context class loader. Agendas run none of its code, so they come from the other clock.
+ * threads with the child's context class loader. Agendas run none of the child's code, so they come from the wrapped
+ * clock.
  */
 public final class ChildThreads implements Time {
     private final Time time;
@@ -23,7 +24,7 @@ public final class ChildThreads implements Time {
         this.loader = loader;
     }
 
-    /** A child without a factory of its own has that of the tree it is in. */
+    /** Returns the clock of a child. A child without a factory of its own uses the factory of its tree. */
     public static Time of(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) {
         if (time instanceof ChildThreads above) {
             return new ChildThreads(above.time, factory != null ? factory : above.factory, loader);
@@ -36,12 +37,18 @@ public final class ChildThreads implements Time {
         return (time instanceof ChildThreads threads ? threads.time : time) == Time.system();
     }
 
-    /** Platform daemon threads: a child is stopped by its supervisor, and is no reason to keep a process alive. */
+    /**
+     * Returns a factory of platform daemon threads. A child is stopped by its supervisor, and must not keep the process
+     * alive.
+     */
     public static ThreadFactory named(String name) {
         return work -> Daemons.thread(name, work);
     }
 
-    /** The factory of the child that is started by {@code time}, or else {@link #named} and with its class loader. */
+    /**
+     * Returns the factory of the child that {@code time} starts. Without one, makes daemon threads with the child's
+     * class loader.
+     */
     public static ThreadFactory of(Time time, String name) {
         if (!(time instanceof ChildThreads threads)) {
             return named(name);
@@ -53,8 +60,8 @@ public final class ChildThreads implements Time {
     }
 
     /**
-     * A thread that does {@code work} once it is started. If the factory has started it, it does nothing, because
-     * nobody could wait for that child or stop it.
+     * Makes a thread that runs {@code work} once it is started. If the factory has started the thread itself, it runs
+     * nothing, because nobody could wait for that child or stop it.
      */
     static Thread make(ThreadFactory factory, Runnable work) {
         AtomicBoolean ours = new AtomicBoolean();

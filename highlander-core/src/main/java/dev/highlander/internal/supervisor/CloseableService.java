@@ -4,7 +4,7 @@ import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.StopReason;
 import java.util.concurrent.Callable;
 
-/** A service that is something closeable. */
+/** A service that a factory starts and {@code close()} stops. */
 public record CloseableService(Callable<? extends AutoCloseable> factory) implements Service<AutoCloseable> {
     @Override
     public AutoCloseable start() throws Exception {

@@ -25,7 +25,7 @@ public final class CommandChild implements Child {
     private final Set<ProcessHandle> descendants = new LinkedHashSet<>();
     private volatile boolean asked;
 
-    /** {@code threads} makes the one that waits for descendants. */
+    /** {@code threads} makes the thread that waits for descendants. */
     public CommandChild(String name, Process process, ThreadFactory threads) {
         this.name = name;
         this.process = process;
@@ -40,7 +40,7 @@ public final class CommandChild implements Child {
         }
         try {
             threads.newThread(this::pollDescendants).start();
-        } catch (Throwable t) { // no thread to be had, so this one has to wait
+        } catch (Throwable t) { // no new thread is available, so wait on this one
             pollDescendants();
         }
     }
@@ -55,8 +55,8 @@ public final class CommandChild implements Child {
     }
 
     /**
-     * The set can grow meanwhile, because a kill looks for descendants again. The first process of a container inherits
-     * orphans. They look alive for ever after their end, so only their exit shows it.
+     * Whether all descendants have ended. Their set can grow, because a kill looks for descendants again. The first
+     * process of a container inherits orphans. They look alive for ever, so only their exit shows their end.
      */
     private boolean allGone(Map<ProcessHandle, CompletableFuture<ProcessHandle>> exits) {
         synchronized (descendants) {
@@ -92,7 +92,7 @@ public final class CommandChild implements Child {
         signal(ProcessHandle::destroyForcibly);
     }
 
-    /** Parents first, so that a shell does not start its next command when the present one dies. */
+    /** Signals parents first, so that a shell does not start its next command when the present one dies. */
     private void signal(Consumer<ProcessHandle> how) {
         asked = true;
         Set<ProcessHandle> all;

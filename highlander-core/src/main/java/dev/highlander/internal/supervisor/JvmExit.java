@@ -14,7 +14,7 @@ public final class JvmExit {
 
     private JvmExit() {}
 
-    /** Does {@code then} if {@code interrupted} is found in {@link System#exit} a moment later. */
+    /** Runs {@code then} if the thread {@code interrupted} is in {@link System#exit} a moment later. */
     public static void ifCalledBy(Thread interrupted, Runnable then) {
         CompletableFuture.delayedExecutor(OBEYS_WITHIN_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> {

@@ -9,17 +9,17 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Starts a process so that none is left if that fails. At the limit of processes, Java can start one and then have no thread to wait
- * for it. It reports that as a failed start, although the process runs.
+ * Starts a process, and leaves none behind if the start fails. At the limit of processes, Java can start one and then
+ * have no thread to wait for it. Java reports that as a failed start, although the process runs.
  */
 @FunctionalInterface
 public interface ProcessStart {
-    /** The variable by which such a process is found. Only Linux shows it. */
+    /** The environment variable that identifies such a process. Only Linux shows it to other processes. */
     String MARK = "HIGHLANDER_PROCESS";
 
     long POLL_NANOS = 5_000_000L;
 
-    /** Starts the process in the way of Java. Tests have others. */
+    /** Starts the process, as {@link ProcessBuilder#start} does. Tests replace this. */
     Process start(ProcessBuilder builder) throws IOException;
 
     /** Starts the process. If this throws, nothing of it runs. */
@@ -41,7 +41,7 @@ public interface ProcessStart {
         List<ProcessHandle> left = carriers(mark);
         while (!left.isEmpty()) {
             left.forEach(ProcessHandle::destroyForcibly);
-            interrupted |= Thread.interrupted(); // else there is no pause
+            interrupted |= Thread.interrupted(); // or parkNanos would return at once
             LockSupport.parkNanos(POLL_NANOS);
             left = carriers(mark);
         }
@@ -62,7 +62,7 @@ public interface ProcessStart {
         try {
             Path environment = Path.of("/proc", Long.toString(process.pid()), "environ");
             return new String(Files.readAllBytes(environment), StandardCharsets.ISO_8859_1).contains(MARK + "=" + mark);
-        } catch (IOException e) { // it is gone
+        } catch (IOException e) { // the process is gone
             return false;
         }
     }

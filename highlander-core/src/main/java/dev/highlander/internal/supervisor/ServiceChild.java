@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A service that was started.
  *
- * @param <S> what was started
+ * @param <S> the object that the start returned
  */
 public final class ServiceChild<S> implements Child {
     private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
@@ -44,14 +44,14 @@ public final class ServiceChild<S> implements Child {
         try {
             service.ended(child.started).whenComplete((ok, died) -> child.died(died));
         } catch (Throwable t) {
-            child.died(t); // it was started, so it has to be stopped; a start that failed would have left nothing
+            child.died(t); // the service has started, so it must be stopped
         }
         return child;
     }
 
     /**
-     * The service has died by itself. It still has to be stopped before the child counts as ended, since it may have
-     * left something open.
+     * Handles a service that has died by itself. It must still be stopped before the child counts as ended, since it
+     * may have left something open.
      */
     private void died(@Nullable Throwable cause) {
         boolean asked;
@@ -83,7 +83,7 @@ public final class ServiceChild<S> implements Child {
     private synchronized void stop(StopReason why, Exit exit) {
         if (stopper == null) {
             Thread made = ChildThreads.make(threads, () -> {
-                Thread.currentThread().setContextClassLoader(loader); // else that of whoever found it dead
+                Thread.currentThread().setContextClassLoader(loader); // not the loader of the thread that found it dead
                 try {
                     service.stop(started, why);
                     ended.complete(exit);
@@ -91,12 +91,12 @@ public final class ServiceChild<S> implements Child {
                     exit.cause().ifPresent(cause -> cause.addSuppressed(t));
                     if (!killed) {
                         ended.complete(exit.isFailure() ? exit : exit.because(t));
-                    } else { // it was interrupted half-way: nobody has seen it dead
+                    } else { // the stop was interrupted half-way, so the service may still run
                         LOG.log(Level.ERROR, "The stop of service " + id + " failed when it was killed.", t);
                     }
                 }
             });
-            made.start(); // or there is no thread to be had, and the kill tries again
+            made.start(); // if this throws for lack of a thread, the kill tries again
             stopper = made;
         }
     }

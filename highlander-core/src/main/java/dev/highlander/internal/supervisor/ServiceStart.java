@@ -8,7 +8,7 @@ import dev.highlander.time.Time;
 /**
  * A recipe for services.
  *
- * @param <S> what is started
+ * @param <S> the object that a start returns
  */
 public record ServiceStart<S>(String id, Service<S> service) implements Start {
     @Override

@@ -24,7 +24,7 @@ final class TaskChild implements Child {
         ChildRun.announce(child);
         try {
             child.thread.start();
-        } catch (Throwable t) { // no thread to be had, so nothing of the child runs
+        } catch (Throwable t) { // no thread is available, so nothing of the child runs
             child.ended.complete(Exit.notStarted(t));
             throw t;
         }

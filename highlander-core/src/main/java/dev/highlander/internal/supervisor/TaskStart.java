@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A recipe for tasks.
  *
- * @param threads makes their threads where no spec says who does
+ * @param threads makes the task's thread if the recipe is started without a spec
  */
 public record TaskStart(String id, Task task, @Nullable ThreadFactory threads) implements Start {
     @Override

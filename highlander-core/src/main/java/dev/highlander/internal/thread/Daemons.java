@@ -15,17 +15,17 @@ public final class Daemons {
 
     private Daemons() {}
 
-    /** A thread, not yet started, that ends with the object that makes it. It has the caller's context class loader. */
+    /** Makes an unstarted thread that ends with the object that makes it. It has the caller's context class loader. */
     public static Thread thread(String name, Runnable work) {
         return thread(name, Thread.currentThread().getContextClassLoader(), work);
     }
 
-    /** A thread, not yet started, that several applications in one JVM may share. It has Highlander's class loader. */
+    /** Makes an unstarted thread that several applications in one JVM may share. It has Highlander's class loader. */
     public static Thread shared(String name, Runnable work) {
         return thread(name, Daemons.class.getClassLoader(), work);
     }
 
-    /** A thread, not yet started, with that context class loader. */
+    /** Makes an unstarted thread with the context class loader {@code loader}. */
     @SuppressWarnings("removal")
     public static Thread thread(String name, @Nullable ClassLoader loader, Runnable work) {
         Thread thread = THREADS_KEEP_THE_STACK
@@ -40,7 +40,7 @@ public final class Daemons {
         return new Thread(null, work, name, 0, false);
     }
 
-    /** Runs {@code work} as {@link #callWith} calls it. */
+    /** Does what {@link #callWith} does, for work without a result. */
     public static void runWith(@Nullable ClassLoader loader, Runnable work) {
         var unused = callWith(loader, () -> {
             work.run();
@@ -48,7 +48,10 @@ public final class Daemons {
         });
     }
 
-    /** Calls {@code work} on this thread with that context class loader. Threads that it makes take the loader over. */
+    /**
+     * Calls {@code work} on this thread with the context class loader {@code loader}. Threads that it makes inherit the
+     * loader.
+     */
     public static <T extends @Nullable Object> T callWith(@Nullable ClassLoader loader, Supplier<T> work) {
         Thread current = Thread.currentThread();
         ClassLoader before = current.getContextClassLoader();

@@ -1,4 +1,7 @@
-/** How Highlander makes its threads. Only its own modules may use this package, so it is free to change. */
+/**
+ * Makes the threads of Highlander. Only Highlander's own modules may use this package, and it can change in any
+ * version.
+ */
 @NullMarked
 package dev.highlander.internal.thread;
 
