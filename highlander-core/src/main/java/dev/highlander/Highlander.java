@@ -73,7 +73,7 @@ public final class Highlander implements AutoCloseable {
 
     private final Locks locks;
     private final Settings settings;
-    private final NodeRuntime control;
+    private final NodeRuntime runtime;
 
     /** All settings. Only {@link #with(Consumer)} writes to them, before other threads see them. */
     private static final class Settings implements Cloneable {
@@ -101,10 +101,10 @@ public final class Highlander implements AutoCloseable {
         }
     }
 
-    private Highlander(Locks locks, Settings settings, NodeRuntime control) {
+    private Highlander(Locks locks, Settings settings, NodeRuntime runtime) {
         this.locks = locks;
         this.settings = settings;
-        this.control = control;
+        this.runtime = runtime;
     }
 
     /**
@@ -143,7 +143,7 @@ public final class Highlander implements AutoCloseable {
     private Highlander with(Consumer<Settings> change) {
         Settings changed = settings.copy();
         change.accept(changed);
-        return new Highlander(locks, changed, control);
+        return new Highlander(locks, changed, runtime);
     }
 
     /** Sets what happens to a child that ignores its kill while its key is lost. */
@@ -305,7 +305,7 @@ public final class Highlander implements AutoCloseable {
      * <p>This node need not run or claim anything. For a singleton that is open in this JVM, {@link #find} tells more.
      */
     public Locator locate(Key key) {
-        return control.locations().locate(Objects.requireNonNull(key, "key"));
+        return runtime.locations().locate(Objects.requireNonNull(key, "key"));
     }
 
     /** Calls {@link #locate(Key)} with the key of this text. A child's key is its id, unless another key was given. */
@@ -481,7 +481,7 @@ public final class Highlander implements AutoCloseable {
      * {@linkplain #wrap wrapped} child is open once its supervisor has started it.
      */
     public List<Singleton> singletons() {
-        return control.open().stream()
+        return runtime.open().stream()
                 .filter(runner -> runner.state() != State.CLOSED) // a closed runner is listed a moment longer
                 .<Singleton>map(OpenSingleton::new)
                 .toList();
@@ -514,7 +514,7 @@ public final class Highlander implements AutoCloseable {
     @Override
     public void close() {
         List<OpenSingleton> open =
-                control.open().stream().map(OpenSingleton::new).toList();
+                runtime.open().stream().map(OpenSingleton::new).toList();
         open.forEach(OpenSingleton::beginToClose);
         StuckChildException stuck = null;
         CompletableFuture<?> closed = CompletableFuture.completedFuture(null);
@@ -570,8 +570,8 @@ public final class Highlander implements AutoCloseable {
 
     private OpenSingleton open(Key key, ChildSpec child, Restarts restarts, Closer closer) {
         Policy policy = policy(child, restarts);
-        SingletonRunner runner = control.enter(threads -> new SingletonRunner(
-                key, child, locks, policy, control, threads, settings.halt, settings.address, settings.placement));
+        SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
+                key, child, locks, policy, runtime, threads, settings.halt, settings.address, settings.placement));
         OpenSingleton singleton = new OpenSingleton(runner);
         OpenSingletons.add(singleton, settings.closedByShutdownHook ? closer : Closer.SOMEBODY_ELSE);
         runner.open(singleton, settings.listeners);

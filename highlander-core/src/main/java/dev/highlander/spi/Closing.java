@@ -32,7 +32,7 @@ public final class Closing {
         List<Key> held =
                 waitFor(finished.handle((ok, e) -> List.<Key>of()).applyToEither(unreleased, keys -> keys), end);
         refuseIfHeld(held == null ? List.of() : held);
-        Object unused = waitFor(finished, end);
+        waitFor(finished, end);
     }
 
     /**

@@ -199,7 +199,7 @@ public final class ChildRun {
         }
         listen(started);
         if (meanwhile != null) {
-            boolean unused = Thread.interrupted(); // the interrupt was meant for the start, which is over
+            Thread.interrupted(); // the interrupt was meant for the start, which is over
             meanwhile.accept(started);
         }
     }

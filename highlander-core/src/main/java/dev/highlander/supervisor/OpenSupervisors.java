@@ -40,7 +40,7 @@ final class OpenSupervisors {
 
     private static void unhook() {
         try {
-            boolean unused = Runtime.getRuntime().removeShutdownHook(HOOK);
+            Runtime.getRuntime().removeShutdownHook(HOOK);
         } catch (IllegalStateException e) {
             // The hook is already running.
         }

@@ -29,7 +29,7 @@ final class SupervisorRunner implements Child {
     private final Time time;
     private final Agenda decisions;
     private final SupervisorMachine machine;
-    private final SupervisorLog journal;
+    private final SupervisorLog log;
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Integer, ChildSpec> specs = new ConcurrentHashMap<>();
     private final Map<Integer, ChildRun> runs = new ConcurrentHashMap<>();
@@ -49,7 +49,7 @@ final class SupervisorRunner implements Child {
         this.machine = spec.machine(spec.children().stream().map(this::enter).toList());
         this.children = machine.children();
         this.decisions = time.agenda("supervisor " + spec.name());
-        this.journal = new SupervisorLog(spec.name(), time);
+        this.log = new SupervisorLog(spec.name(), time);
         this.wake = () -> handle(new Event.Tick());
     }
 
@@ -233,7 +233,7 @@ final class SupervisorRunner implements Child {
                 try {
                     perform(action);
                 } catch (Throwable t) {
-                    journal.notCarriedOut(action, t); // the remaining actions must still run
+                    log.notCarriedOut(action, t); // the remaining actions must still run
                 }
             }
         } finally {
@@ -262,15 +262,15 @@ final class SupervisorRunner implements Child {
             specs.remove(forget.slot());
             runs.remove(forget.slot());
         } else if (action instanceof Action.Failed failed) {
-            journal.failed(failed.id(), failed.exit());
+            log.failed(failed.id(), failed.exit());
         } else if (action instanceof Action.StoppedWith stopped) {
-            journal.stoppedWith(stopped.id(), stopped.cause());
+            log.stoppedWith(stopped.id(), stopped.cause());
         } else if (action instanceof Action.Stuck stuckOne) {
-            journal.stuck(stuckOne.id());
+            log.stuck(stuckOne.id());
         } else if (action instanceof Action.Broken broken) {
-            journal.broken(broken.id(), broken.why());
+            log.broken(broken.id(), broken.why());
         } else if (action instanceof Action.NotAsked notAsked) {
-            journal.notAsked(notAsked.id(), notAsked.killed(), notAsked.why());
+            log.notAsked(notAsked.id(), notAsked.killed(), notAsked.why());
         } else if (action instanceof Action.Answer answer) {
             answer(answer);
         } else if (action instanceof Action.Up) {
@@ -344,7 +344,7 @@ final class SupervisorRunner implements Child {
 
     private void over(Exit exit) {
         runs.clear();
-        journal.over(exit);
+        log.over(exit);
         over.complete(exit);
         decisions.close();
         calls.keySet().forEach(this::refuse);

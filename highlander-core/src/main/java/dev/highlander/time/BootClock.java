@@ -30,7 +30,7 @@ final class BootClock {
     BootClock(LongSupplier monotonic, Supplier<OptionalLong> boot) {
         this.monotonic = monotonic;
         this.boot = boot;
-        long unused = longestSleep();
+        longestSleep();
     }
 
     static BootClock ofThisMachine(LongSupplier monotonic) {

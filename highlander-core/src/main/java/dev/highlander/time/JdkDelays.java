@@ -28,10 +28,10 @@ final class JdkDelays {
         try {
             // On a thread of its own, because a new worker inherits thread-locals too.
             Daemons.thread("highlander-start", null, () -> {
-                        var unusedToo = trigger.completeAsync(String::new, ForkJoinPool.commonPool());
+                        var unusedCompletion = trigger.completeAsync(String::new, ForkJoinPool.commonPool());
                     })
                     .start();
-            boolean unusedToo = started.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            started.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             interrupted = true;
         } finally {

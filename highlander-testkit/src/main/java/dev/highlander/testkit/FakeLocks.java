@@ -483,8 +483,8 @@ public final class FakeLocks implements Locks {
             if (mine == null) {
                 claim.claimant.lost(this, why);
             } else {
-                mine.execute(
-                        () -> claim.claimant.lost(this, why)); // after the grant, which the claimant may be handling just now
+                // Queued after the grant, which the claimant may be handling just now.
+                mine.execute(() -> claim.claimant.lost(this, why));
             }
         }
 

@@ -717,7 +717,7 @@ public abstract class LocksContract {
                 assertThat(changes).isEmpty();
             }
 
-            Compliance unused = obeyed(() -> operator.undrain("drained"));
+            obeyed(() -> operator.undrain("drained"));
             assertThat(first.awaitRunning(patience())).isTrue();
             assertThat(first.standstill()).isEmpty();
         }

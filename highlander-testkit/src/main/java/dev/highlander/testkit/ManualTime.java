@@ -322,7 +322,9 @@ public final class ManualTime implements Time, AutoCloseable {
             } finally {
                 synchronized (this) {
                     running = null;
-                    boolean unused = interrupted && Thread.interrupted();
+                    if (interrupted) {
+                        Thread.interrupted();
+                    }
                 }
             }
         }

@@ -144,7 +144,7 @@ final class OneNode {
 
         private static boolean isDoneWithin(Duration patience, Future<?> future) {
             try {
-                Object unused = future.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+                future.get(patience.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 return false;
             } catch (InterruptedException e) {

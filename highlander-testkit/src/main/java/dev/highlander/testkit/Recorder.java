@@ -57,7 +57,7 @@ final class Recorder implements Claimant {
     @Override
     public void granted(Hold hold) {
         try {
-            long unused = hold.token();
+            hold.token();
         } catch (RuntimeException e) {
             tokenBeforeStartable = e;
         }

@@ -325,7 +325,7 @@ public final class LockFile {
         ByteBuffer bytes = next.encode();
         uninterrupted(() -> {
             while (bytes.hasRemaining()) {
-                int unused = open.write(bytes, (long) slot * LockRecord.BYTES + bytes.position());
+                open.write(bytes, (long) slot * LockRecord.BYTES + bytes.position());
             }
             open.force(false);
             return bytes;

@@ -99,7 +99,7 @@ public final class LocationRunner {
         if (work == null && LocationMessage.asks(text)) {
             synchronized (this) {
                 if (messages != null) {
-                    Work unused = begin();
+                    begin();
                 }
             }
         }

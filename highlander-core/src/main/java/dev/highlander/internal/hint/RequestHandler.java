@@ -80,7 +80,9 @@ public final class RequestHandler {
                 told.close();
                 reached.close();
             };
-        } else if (!some && subscription != null && standstills.all().isEmpty()) { // or the end of the standstill would be missed
+        } else if (!some
+                && subscription != null
+                && standstills.all().isEmpty()) { // or the end of the standstill would be missed
             subscription.close();
             subscription = null;
         }
@@ -132,8 +134,7 @@ public final class RequestHandler {
         String line = request.asker() + " asked this node to leave the key to others for "
                 + DurationText.of(Duration.ofNanos(request.nanos()));
         for (LocalSingleton singleton : of(request.key())) {
-            if (singleton.share() != Share.LEAVES
-                    && request.nanos() > 0) { // a move repeats its request; log it once
+            if (singleton.share() != Share.LEAVES && request.nanos() > 0) { // a move repeats its request; log it once
                 singleton.report(() -> LOG.log(Level.INFO, singleton.key() + ": " + line));
             }
             if (request.nanos() > MoveMachine.MAKE_WAY_NANOS) {

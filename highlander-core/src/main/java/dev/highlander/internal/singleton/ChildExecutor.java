@@ -36,8 +36,8 @@ final class ChildExecutor implements Executor {
     }
 
     @Override
-    public synchronized void execute(Runnable errand) {
-        waiting.add(errand);
+    public synchronized void execute(Runnable task) {
+        waiting.add(task);
         worker.execute(this::next);
         if (!watched) {
             watched = true;
@@ -46,13 +46,13 @@ final class ChildExecutor implements Executor {
     }
 
     private void next() {
-        Runnable errand;
+        Runnable task;
         synchronized (this) {
-            errand = waiting.poll();
+            task = waiting.poll();
             begun++;
         }
-        if (errand != null) {
-            errand.run();
+        if (task != null) {
+            task.run();
         }
     }
 
@@ -80,7 +80,7 @@ final class ChildExecutor implements Executor {
         }
         worker.close(); // its thread ends when the blocked task returns
         worker = next;
-        waiting.forEach(errand -> next.execute(this::next));
+        waiting.forEach(task -> next.execute(this::next));
     }
 
     synchronized boolean isCurrent() {

@@ -27,7 +27,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     private final HeldTerm term;
     private final Time time;
     private final Agenda decisions;
-    private final Executor errands;
+    private final Executor executor;
     private final BiConsumer<ChildUnderTerm, Event> events;
     private final ChildRun run;
     private volatile long killedAt = Long.MAX_VALUE;
@@ -39,13 +39,13 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
             HeldTerm term,
             Time time,
             Agenda decisions,
-            Executor errands,
+            Executor executor,
             BiConsumer<ChildUnderTerm, Event> events) {
         this.spec = spec;
         this.term = term;
         this.time = spec.threadsBy(time);
         this.decisions = decisions;
-        this.errands = errands;
+        this.executor = executor;
         this.events = events;
         this.run = new ChildRun(spec.start(this), time, this);
     }
@@ -75,8 +75,8 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     public Child start(Time clock) throws Exception {
         term.ensureHeld(); // the process may have been frozen since the start was decided
         Start start = spec.start();
-        if (start instanceof StartWithTerm underTerm) {
-            return underTerm.recipe().start(term, clock);
+        if (start instanceof StartWithTerm withTerm) {
+            return withTerm.recipe().start(term, clock);
         }
         if (start instanceof Command command) {
             return command.environment("HIGHLANDER_KEY", term.key().toString())
@@ -111,7 +111,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         };
         long now = time.nanos();
         long longest = term.isHeld() ? LONGEST_HOOK_NANOS : 2 * StopHooks.PATIENCE_NANOS;
-        decisions.at(now + Math.min((killAt - now) / 4, longest), () -> errands.execute(ask));
+        decisions.at(now + Math.min((killAt - now) / 4, longest), () -> executor.execute(ask));
         new StopHooks(spec.id(), time, hooks, why, ask).start();
     }
 

@@ -45,8 +45,7 @@ final class LogLines {
                                                 "This node leaves the key to others for " + DurationText.of(time) + ".")
                                         .orElse(""));
                     case CLOSED -> change.from().hasChild() ? ended(change, "") : null;
-                    case SETTLING, STUCK ->
-                        null; // SingletonReporter logs these two states, with more detail.
+                    case SETTLING, STUCK -> null; // SingletonReporter logs these two states, with more detail.
                 });
     }
 

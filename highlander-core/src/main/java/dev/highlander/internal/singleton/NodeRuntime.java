@@ -50,11 +50,11 @@ public final class NodeRuntime {
      * The shared threads, and the placement that runs on them.
      *
      * @param decisions decides and watches deadlines
-     * @param errands starts and stops children
+     * @param executor starts and stops children
      * @param events logs and calls listeners
      * @param placements decides who gets the keys of this node
      */
-    public record Threads(Agenda decisions, ChildExecutor errands, Agenda events, PlacementRunner placements) {}
+    public record Threads(Agenda decisions, ChildExecutor executor, Agenda events, PlacementRunner placements) {}
 
     /**
      * @param log gets the log lines of the singletons
@@ -95,10 +95,10 @@ public final class NodeRuntime {
         if (shared == null) {
             String node = locks.node().name();
             Agenda decisions = time.agenda("highlander " + node);
-            ChildExecutor errands = new ChildExecutor(time, "highlander-children " + node, decisions);
+            ChildExecutor executor = new ChildExecutor(time, "highlander-children " + node, decisions);
             shared = new Threads(
                     decisions,
-                    errands,
+                    executor,
                     time.agenda("highlander-events " + node),
                     new PlacementRunner(locks, singletons, decisions));
             threads = shared;
@@ -137,7 +137,7 @@ public final class NodeRuntime {
             shared.placements.end();
             // Close after the queued work, because a hold that was granted meanwhile has to be released.
             shared.decisions.execute(() -> {
-                shared.errands.close();
+                shared.executor.close();
                 shared.decisions.close();
             });
             shared.events.execute(shared.events::close);

@@ -94,7 +94,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
             }
             awaitChange(seen);
         }
-        runner.journal().awaitEndReported(); // or a main method could end the JVM before a failure is logged
+        runner.reporter().awaitEndReported(); // or a main method could end the JVM before a failure is logged
         return runner.ended().join();
     }
 
@@ -109,7 +109,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     public CompletionStage<Exit> closed() {
         CompletableFuture<Exit> closed = runner.ended();
         // Dependent actions must not run on the decisions thread, which watches the deadlines of all singletons.
-        CompletableFuture<Exit> told = closed.thenApplyAsync(exit -> exit, runner.journal()::execute);
+        CompletableFuture<Exit> told = closed.thenApplyAsync(exit -> exit, runner.reporter()::execute);
         if (closed.isDone()) { // the thread of listeners may have ended
             told.complete(closed.join());
         }
@@ -124,7 +124,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     @Override
     public Subscription listen(SingletonListener listener) {
-        return runner.journal().listen(listener);
+        return runner.reporter().listen(listener);
     }
 
     @Override

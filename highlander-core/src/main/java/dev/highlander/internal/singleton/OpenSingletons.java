@@ -59,7 +59,7 @@ public final class OpenSingletons {
             Closer closer = OPEN.remove(singleton);
             if (closer != null && closer != Closer.SOMEBODY_ELSE && --toClose == 0) {
                 try {
-                    boolean unused = Runtime.getRuntime().removeShutdownHook(HOOK);
+                    Runtime.getRuntime().removeShutdownHook(HOOK);
                 } catch (IllegalStateException e) {
                     // The hook is already running.
                 }

@@ -17,7 +17,7 @@ class ProgressWatch {
         void begin(long now) {}
 
         @Override
-        void broken(long at) {}
+        void progressed(long at) {}
 
         @Override
         boolean isTooLong(long now) {
@@ -45,7 +45,7 @@ class ProgressWatch {
         endsAt = plus(now, allowed);
     }
 
-    void broken(long at) {
+    void progressed(long at) {
         endsAt = Math.max(endsAt, plus(at, allowed));
     }
 

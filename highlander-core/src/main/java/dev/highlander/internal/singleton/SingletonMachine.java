@@ -241,7 +241,7 @@ public final class SingletonMachine {
         } else if (event instanceof Event.Deferral deferral) {
             defer(deferral.until, now);
         } else if (event instanceof Event.Progressed progressed) {
-            silence.broken(progressed.at);
+            silence.progressed(progressed.at);
         }
         watch(now, deadBy, endBy);
         List<Action> actions = List.copyOf(out);
@@ -319,7 +319,7 @@ public final class SingletonMachine {
     private void started(long now) {
         if (state == State.STARTING) {
             startedAt = now;
-            silence.broken(now);
+            silence.progressed(now);
             become(State.RUNNING, Reason.STARTED, null);
         }
     }

@@ -42,7 +42,7 @@ final class SingletonReporter {
     private final String child;
     private final Locks locks;
     private final String node;
-    private final NodeRuntime control;
+    private final NodeRuntime runtime;
     private final System.Logger log;
     private final Agenda events;
     private final Listeners<Transition> listeners = new Listeners<>();
@@ -54,13 +54,13 @@ final class SingletonReporter {
      */
     private long changes;
 
-    SingletonReporter(Key key, String child, Locks locks, NodeRuntime control, Agenda events) {
+    SingletonReporter(Key key, String child, Locks locks, NodeRuntime runtime, Agenda events) {
         this.key = key;
         this.child = child;
         this.locks = locks;
         this.node = locks.node().name();
-        this.control = control;
-        this.log = control.log();
+        this.runtime = runtime;
+        this.log = runtime.log();
         this.events = events;
     }
 
@@ -194,7 +194,7 @@ final class SingletonReporter {
 
     /** {@code again} tells whether this node's own name was the last answer. */
     private void askForHolder(boolean again) {
-        if (control.size() > MOST_STANDBYS_TOLD) {
+        if (runtime.size() > MOST_STANDBYS_TOLD) {
             return;
         }
         if (locks.condition().phase() != Phase.READY) {

@@ -59,15 +59,15 @@ public final class SingletonRunner implements Child, LocalSingleton {
     private final Key key;
     private final ChildSpec spec;
     private final Locks locks;
-    private final NodeRuntime control;
+    private final NodeRuntime runtime;
     private final SingletonMachine machine;
     private final JvmHalt halt;
     private final @Nullable URI address;
     private final Placement placement;
     private final PlacementRunner placements;
-    private final SingletonReporter journal;
+    private final SingletonReporter reporter;
     private final Agenda decisions;
-    private final ChildExecutor errands;
+    private final ChildExecutor executor;
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
     private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
 
@@ -93,7 +93,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
             ChildSpec spec,
             Locks locks,
             SingletonMachine.Policy policy,
-            NodeRuntime control,
+            NodeRuntime runtime,
             NodeRuntime.Threads threads,
             JvmHalt halt,
             @Nullable URI address,
@@ -101,24 +101,25 @@ public final class SingletonRunner implements Child, LocalSingleton {
         this.key = key;
         this.spec = spec;
         this.locks = locks;
-        this.control = control;
+        this.runtime = runtime;
         this.machine = new SingletonMachine(policy);
         this.halt = halt;
         this.address = address;
         this.placement = placement;
         this.placements = threads.placements();
         this.decisions = threads.decisions();
-        this.errands = threads.errands();
+        this.executor = threads.executor();
         this.wake = () -> handle(new Event.Tick());
-        this.journal = new SingletonReporter(key, spec.id(), locks, control, threads.events());
+        this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads.events());
     }
 
     public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners) {
-        journal.opened(spec, asUsersSeeIt, listeners);
+        reporter.opened(spec, asUsersSeeIt, listeners);
         opened = true;
         int betterRanks = placement.rank(locks.node().name());
         if (betterRanks > 0) {
-            decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS)); // nodes of a better rank may be starting, too
+            decisions.execute(() ->
+                    defer(betterRanks * PlacementMachine.TURN_NANOS)); // nodes of a better rank may be starting, too
         }
         standstillsChanged();
     }
@@ -216,7 +217,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
     }
 
     Optional<Standstill> standstill() {
-        return control.standstills().of(key);
+        return runtime.standstills().of(key);
     }
 
     private Duration until(long end) {
@@ -225,11 +226,11 @@ public final class SingletonRunner implements Child, LocalSingleton {
 
     @Override
     public void report(Runnable logging) {
-        journal.execute(logging);
+        reporter.execute(logging);
     }
 
-    SingletonReporter journal() {
-        return journal;
+    SingletonReporter reporter() {
+        return reporter;
     }
 
     @Override
@@ -310,8 +311,8 @@ public final class SingletonRunner implements Child, LocalSingleton {
     public boolean owns(Thread thread) {
         ChildUnderTerm present = child;
         return decisions.isCurrent()
-                || errands.isCurrent()
-                || journal.isCurrent()
+                || executor.isCurrent()
+                || reporter.isCurrent()
                 || (present != null && present.owns(thread));
     }
 
@@ -378,7 +379,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
             try {
                 perform(action);
             } catch (Throwable t) {
-                journal.broken(action, t); // the remaining actions must still run
+                reporter.broken(action, t); // the remaining actions must still run
             }
         }
     }
@@ -414,7 +415,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         } else if (action instanceof Action.Over over) {
             OpenSingletons.forget(new OpenSingleton(this)); // before anybody hears of the end
             closed.complete(over.exit());
-            control.leave(this);
+            runtime.leave(this);
         }
     }
 
@@ -422,10 +423,10 @@ public final class SingletonRunner implements Child, LocalSingleton {
      * Runs {@code task} on the child. Does nothing if there is none: its start has failed, and the machine is about to
      * hear of that.
      */
-    private void withChild(Consumer<ChildUnderTerm> errand) {
+    private void withChild(Consumer<ChildUnderTerm> task) {
         ChildUnderTerm present = child;
         if (present != null) {
-            errands.execute(() -> errand.accept(present));
+            executor.execute(() -> task.accept(present));
         }
     }
 
@@ -443,9 +444,9 @@ public final class SingletonRunner implements Child, LocalSingleton {
             HeldTerm term = before != null
                     ? before.term().again()
                     : new HeldTerm(
-                            Objects.requireNonNull(tenure.hold), locks.node().name(), locks.time(), control.notHeld());
-            term.whenPublished(() -> control.locations().changed(this));
-            next = new ChildUnderTerm(spec, term, locks.time(), decisions, errands, this::tell);
+                            Objects.requireNonNull(tenure.hold), locks.node().name(), locks.time(), runtime.notHeld());
+            term.whenPublished(() -> runtime.locations().changed(this));
+            next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::tell);
         } catch (Throwable t) {
             tell(new Event.Ended(Exit.notStarted(t)));
             return;
@@ -454,7 +455,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         if (locks.time() == Time.system()) {
             WITH_CHILD.add(this);
         }
-        errands.execute(next::begin);
+        executor.execute(next::begin);
     }
 
     /** Passes an event of a child to the machine. Ignores events of earlier children. */
@@ -472,7 +473,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         try {
             claim = locks.claim(key, next);
         } catch (IllegalStateException e) {
-            journal.locksClosed(e);
+            reporter.locksClosed(e);
             stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
         }
     }
@@ -515,7 +516,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
 
     private void stuck(boolean lost, boolean halting) {
         String cause = lost ? LogLines.disturbed(disturbances) : "";
-        journal.stuck(lost, halting, cause);
+        reporter.stuck(lost, halting, cause);
         if (halting) {
             halt.prepare("the child " + spec.id() + " of singleton " + key
                     + " still runs while its key is lost, and must not meet its successor." + cause);
@@ -533,7 +534,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
             state = changed.to();
             closed.notifyAll();
         }
-        control.locations().changed(this);
+        runtime.locations().changed(this);
         gives = changed.to() == State.STOPPING
                 && !makesWay()
                 && (changed.reason() == Reason.CLOSED || changed.reason() == Reason.STEPPED_DOWN);
@@ -542,7 +543,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         } else {
             placements.lookSoon();
         }
-        journal.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());
+        reporter.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());
     }
 
     private OptionalLong token(State next) {

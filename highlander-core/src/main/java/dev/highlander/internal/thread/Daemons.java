@@ -42,7 +42,7 @@ public final class Daemons {
 
     /** Does what {@link #callWith} does, for work without a result. */
     public static void runWith(@Nullable ClassLoader loader, Runnable work) {
-        var unused = callWith(loader, () -> {
+        callWith(loader, () -> {
             work.run();
             return work;
         });

@@ -31,8 +31,8 @@ class ProgressWatchTest {
     void it_is_counted_from_the_latest_report() {
         silence.begin(100);
         assertThat(silence.isTooLong(104)).isFalse();
-        silence.broken(104);
-        silence.broken(103);
+        silence.progressed(104);
+        silence.progressed(103);
         assertThat(silence.isTooLong(108)).isFalse();
         assertThat(silence.isTooLong(111)).isFalse();
         assertThat(silence.isTooLong(112)).isTrue();
@@ -59,7 +59,7 @@ class ProgressWatchTest {
     void where_nothing_is_expected_it_never_ends_and_is_never_looked_at() {
         ProgressWatch any = ProgressWatch.of(Long.MAX_VALUE);
         any.begin(100);
-        any.broken(Long.MAX_VALUE - 1);
+        any.progressed(Long.MAX_VALUE - 1);
         assertThat(any.isTooLong(Long.MAX_VALUE - 1)).isFalse();
         assertThat(any.lookAt()).isEqualTo(Long.MAX_VALUE);
     }
