@@ -33,6 +33,7 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
      * @deprecated This was public for the command line only. Use {@link Highlander#drain} or {@link Highlander#pause(String)}.
      */
     @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     public static Compliance begin(
             Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
             throws InterruptedException {
@@ -45,6 +46,7 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
      * @deprecated This was public for the command line only. Use {@link Highlander#undrain} or {@link Highlander#resume(String)}.
      */
     @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     public static Compliance end(
             Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
             throws InterruptedException {

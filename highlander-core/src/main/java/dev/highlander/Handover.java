@@ -38,6 +38,7 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      * @deprecated This was public for the command line only. Use {@link Highlander#stepDown(Key)}.
      */
     @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
             throws InterruptedException {
         return Requester.stepDown(nodes, key, asker, patience);
@@ -51,6 +52,7 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      * @deprecated This was public for the command line only. Use {@link Highlander#move(Key, String)}.
      */
     @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
             throws InterruptedException {
         return Requester.move(nodes, key, to, asker, patience);

@@ -237,7 +237,7 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Sets whether this node may run children. The default is true. A node that is no candidate never claims a key, but
+     * Sets whether this node may run children. The default is true. A node that is not a candidate never claims a key, but
      * still locates and shows its singletons.
      */
     @CheckReturnValue

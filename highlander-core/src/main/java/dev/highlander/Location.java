@@ -20,6 +20,7 @@ public interface Location {
      * @deprecated This was public for the command line only. Use {@link Highlander#locate(Key)}.
      */
     @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     static Optional<Location> ask(Messages nodes, Key key, Duration patience) throws InterruptedException {
         return Requester.locate(nodes, key, patience);
     }

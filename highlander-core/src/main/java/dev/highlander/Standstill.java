@@ -38,6 +38,7 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
      * @deprecated This was public for the command line only. Use {@link Status#standstills()}.
      */
     @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     public static List<Standstill> ofNotes(Map<String, String> notes) {
         return Requester.standstillsIn(notes);
     }
@@ -48,6 +49,7 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
      * @deprecated This was public for the command line only. Use {@link Status#standstills()}.
      */
     @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     public static List<Standstill> ask(Messages nodes, Duration patience) throws InterruptedException {
         return Requester.standstills(nodes, patience);
     }

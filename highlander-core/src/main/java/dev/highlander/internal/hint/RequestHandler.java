@@ -80,9 +80,8 @@ public final class RequestHandler {
                 told.close();
                 reached.close();
             };
-        } else if (!some
-                && subscription != null
-                && standstills.all().isEmpty()) { // or the end of the standstill would be missed
+        } else if (!some && subscription != null && standstills.all().isEmpty()) {
+            // During a standstill the node keeps listening, or it would miss the end.
             subscription.close();
             subscription = null;
         }

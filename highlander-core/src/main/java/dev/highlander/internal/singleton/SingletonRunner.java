@@ -118,8 +118,8 @@ public final class SingletonRunner implements Child, LocalSingleton {
         opened = true;
         int betterRanks = placement.rank(locks.node().name());
         if (betterRanks > 0) {
-            decisions.execute(() ->
-                    defer(betterRanks * PlacementMachine.TURN_NANOS)); // nodes of a better rank may be starting, too
+            // Nodes of a better rank may be starting, too.
+            decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS));
         }
         standstillsChanged();
     }
