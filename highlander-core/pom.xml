@@ -66,7 +66,6 @@
             <configuration>
               <targetClasses>
                 <param>dev.highlander.internal.singleton.SingletonMachine*</param>
-                <param>dev.highlander.Reason</param>
                 <param>dev.highlander.internal.singleton.RestartPolicy</param>
                 <param>dev.highlander.internal.singleton.ProgressWatch</param>
                 <param>dev.highlander.supervisor.SupervisorMachine*</param>

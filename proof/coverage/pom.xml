@@ -95,7 +95,6 @@
               <includes>
                 <!-- Whether a child runs, is restarted or is stopped, and when: the pure machines and what they ask. -->
                 <include>dev/highlander/internal/singleton/SingletonMachine*.class</include>
-                <include>dev/highlander/Reason.class</include>
                 <include>dev/highlander/internal/singleton/RestartPolicy.class</include>
                 <include>dev/highlander/internal/singleton/ProgressWatch.class</include>
                 <include>dev/highlander/supervisor/SupervisorMachine*.class</include>

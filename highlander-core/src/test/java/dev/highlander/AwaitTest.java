@@ -17,6 +17,8 @@ import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Time;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@link Singleton#await()} ends when the singleton is over, and never waits for something that can't happen. */
 class AwaitTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final ScriptedLocks locks = new ScriptedLocks(Time.system());
     private final Highlander highlander = Highlander.with(locks).withoutShutdownHook();
@@ -53,7 +55,7 @@ class AwaitTest {
         /** Returns when the thread waits, or has ended. */
         Waiter parked() {
             while (thread.getState() == Thread.State.RUNNABLE || thread.getState() == Thread.State.BLOCKED) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
             return this;
         }
@@ -209,6 +211,22 @@ class AwaitTest {
 
         assertThatThrownBy(waiter::exit).hasCauseInstanceOf(StuckChildException.class);
         mayEnd.release();
+    }
+
+    @Test
+    void another_implementation_waits_for_its_closed_stage() throws Exception {
+        CompletableFuture<Exit> closed = new CompletableFuture<>();
+        InvocationHandler onlyClosed = (proxy, method, arguments) -> method.isDefault()
+                ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                : closed.minimalCompletionStage();
+        Waiter waiter = Waiter.of((Singleton) Proxy.newProxyInstance(
+                        Singleton.class.getClassLoader(), new Class<?>[] {Singleton.class}, onlyClosed))
+                .parked();
+        assertThat(waiter.result()).isNotDone();
+
+        closed.complete(Exit.completed());
+
+        assertThat(waiter.exit()).isEqualTo(Exit.completed());
     }
 
     /** The README's program, with a hook that keeps the JVM until {@code main} has ended. */

@@ -237,4 +237,14 @@ class RestartPolicyTest {
                             + " first, a maximum that is not below it, and at most a day.");
         }
     }
+
+    @Test
+    void a_time_to_stand_aside_is_zero_to_a_day() {
+        Duration day = Duration.ofDays(1);
+
+        assertThat(RestartPolicy.nanosAside(Duration.ZERO)).isZero();
+        assertThat(RestartPolicy.nanosAside(day)).isEqualTo(day.toNanos());
+        assertThatIllegalArgumentException().isThrownBy(() -> RestartPolicy.nanosAside(Duration.ofNanos(-1)));
+        assertThatIllegalArgumentException().isThrownBy(() -> RestartPolicy.nanosAside(day.plusNanos(1)));
+    }
 }
