@@ -874,7 +874,7 @@ class SingletonMachineTest {
                         return next;
                     },
                     seconds(seconds),
-                    nanos -> new TimeoutException()));
+                    nanos -> new TimeoutException("no progress for " + nanos / SECOND + " s")));
         }
 
         /** Ticks when ticks are due, with the lease confirmed, until {@code seconds}; gives what was said. */
