@@ -39,7 +39,8 @@
     <maven.compiler.release>17</maven.compiler.release>
 
     <!-- Each is one argument of javac. Most checks of Error Prone are slow, so they run only with -Pthorough. -->
-    <errorprone.all>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.highlander</errorprone.all>
+    <!-- InlineMeSuggester asks each deprecated method for an annotation from a library that no module has. -->
+    <errorprone.all>-Xplugin:ErrorProne -Xep:InlineMeSuggester:OFF -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.highlander</errorprone.all>
     <errorprone.null>-Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR</errorprone.null>
     <errorprone.main>${errorprone.all} -XepDisableAllChecks ${errorprone.null}</errorprone.main>
     <errorprone.test>${errorprone.none}</errorprone.test>
