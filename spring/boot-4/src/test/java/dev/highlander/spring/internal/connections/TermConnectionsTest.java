@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -15,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,18 @@ class TermConnectionsTest {
     @Test
     void a_scheduled_run_that_waits_for_an_answer_ends_when_its_key_is_lost() {
         assertEnds(Scheduling.class);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void the_data_source_unwraps_to_the_present_class_and_to_the_deprecated_one() {
+        application().run(context -> {
+            DataSource source = context.getBean(DataSource.class);
+            for (Class<?> type : List.of(TermDataSource.class, dev.highlander.postgres.TermDataSource.class)) {
+                assertThat(source.isWrapperFor(type)).isTrue();
+                assertThat(source.unwrap(type)).isInstanceOf(type);
+            }
+        });
     }
 
     private void assertEnds(Class<?> singleton) {
