@@ -51,7 +51,7 @@ final class ClusterDirectory {
         this.asking = asking;
     }
 
-    /** Asks the members at {@code first}, and then those that they know of. */
+    /** Asks the members at {@code first}, and then the members that these know of. */
     List<Entry> read(List<HostPort> first) {
         Set<HostPort> known = new HashSet<>(first);
         for (List<HostPort> next = List.copyOf(known); !next.isEmpty(); ) {
@@ -72,7 +72,7 @@ final class ClusterDirectory {
         return statuses();
     }
 
-    /** Asks all of them at the same time. */
+    /** Asks these members at the same time. */
     private void ask(List<HostPort> some) {
         Map<HostPort, FutureTask<StatusFormat.Answer>> asked = new LinkedHashMap<>();
         for (HostPort member : some) {

@@ -150,13 +150,13 @@ public final class ClusterLocks implements Locks {
         return session.memberships.listen(listener);
     }
 
-    /** {@inheritDoc} They go to members that can read them, which those of earlier versions can't. */
+    /** {@inheritDoc} Members of versions without messages get none. */
     @Override
     public Optional<Messages> messages() {
         return Optional.of(session.messages);
     }
 
-    /** Empty on a {@linkplain ClusterBuilder#on channel of your own}. */
+    /** Returns nothing on a {@linkplain ClusterBuilder#on channel of your own}. */
     @Override
     public Optional<KeyDirectory> keyDirectory() {
         return Optional.ofNullable(directory);

@@ -43,7 +43,7 @@ public final class JdbcDirectory {
         return held(tables.of(namespace));
     }
 
-    /** Does the same, but waits for half of a lease at most, and then shows a holder as silent. */
+    /** Reads the keys that are held, but waits for half of a lease at most, and then shows a holder as silent. */
     public List<Held> glance(Namespace namespace) throws InterruptedException {
         return held(tables.of(namespace)::glance);
     }

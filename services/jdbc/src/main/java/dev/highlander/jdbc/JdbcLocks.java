@@ -34,19 +34,19 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock service in ordinary tables of a SQL database: zero or one copies, never two. It works through JDBC with
- * MySQL, MariaDB, H2 and Postgres, also through a pooler that works by transaction. It has statements for SQL Server
- * and Oracle too, which are untested.
+ * A lock service in ordinary tables of a SQL database: zero or one copies, never two. It works through JDBC with MySQL, MariaDB,
+ * H2 and Postgres, also through a pooler that works by transaction. It has statements for SQL Server and Oracle too, which are
+ * untested.
  *
  * <pre>{@code
  * try (JdbcLocks locks = JdbcLocks.connect(dataSource);
- *         Singleton relay = Highlander.with(locks).start(task("mail-relay", mailRelay::loop))) {
- *     relay.closed().toCompletableFuture().join();
+ *         Highlander highlander = Highlander.with(locks)) {
+ *     highlander.run("mail-relay", MailRelay::relay).await();
  * }
  * }</pre>
  *
- * <p>That rests on a few conditions: one primary at a time confirms commits; clock rates are within 10 % of each other; and
- * a child whose key is lost is down within 0.3 of the lease, or else its JVM halts.
+ * <p>The guarantee rests on three conditions. One primary at a time confirms commits. Clock rates are within 10 % of each other.
+ * A child whose key is lost is down within 0.3 of the lease, or else its JVM halts.
  */
 public final class JdbcLocks implements Locks {
     private final Node node;
@@ -71,24 +71,24 @@ public final class JdbcLocks implements Locks {
     }
 
     /**
-     * In the database of {@code dataSource}; all else at its default. Returns at once, whether the database can be reached or
-     * not.
+     * Opens locks in the database of {@code dataSource}, with default settings. Returns at once, even if the database is
+     * unreachable.
      */
     public static JdbcLocks connect(DataSource dataSource) {
         return builder().dataSource(dataSource).connect();
     }
 
-    /** In the database at a JDBC URL, which may have user and password. */
+    /** Opens locks in the database at a JDBC URL, which may contain user and password. */
     public static JdbcLocks connect(String url) {
         return builder().url(url).connect();
     }
 
-    /** The guarantee where the tables allow no lease longer than this one. It is the same on every database. */
+    /** Returns the guarantee for tables whose longest lease is {@code lease}. It is the same on every database. */
     public static Guarantee guarantee(Lease lease) {
         return JdbcBounds.guarantee(new TableRules(lease), lease.nanos());
     }
 
-    /** With settings of your own. */
+    /** Returns a builder for all other settings. */
     public static Builder builder() {
         return new Builder();
     }
@@ -127,13 +127,13 @@ public final class JdbcLocks implements Locks {
         return session.checks.listen(listener);
     }
 
-    /** {@inheritDoc} They are rows of a table that nodes read once a second while it is not empty. */
+    /** {@inheritDoc} Messages are rows of a table that nodes read once a second while it is not empty. */
     @Override
     public Optional<Messages> messages() {
         return Optional.of(session.messages);
     }
 
-    /** {@inheritDoc} They are rows of another table. */
+    /** {@inheritDoc} Notes are rows of a table of their own. */
     @Override
     public Optional<Notes> notes() {
         return Optional.of(session.notes);
@@ -175,7 +175,7 @@ public final class JdbcLocks implements Locks {
         return "locks in tables at " + directory + ", namespace " + namespace.name();
     }
 
-    /** Settings for {@link JdbcLocks}; used by one thread. */
+    /** Builds {@link JdbcLocks}. Use it from one thread. */
     public static final class Builder {
         private @Nullable String url;
         private final Properties properties = new Properties();
@@ -190,28 +190,27 @@ public final class JdbcLocks implements Locks {
         private Builder() {}
 
         /**
-         * The application's own data source. This node needs one connection for itself. It is made beside the pool where the
-         * pool's URL and log-in can be read, as with HikariCP and Tomcat's. Otherwise one connection is taken and kept, also if
-         * the pool sets a schema.
+         * Uses the application's data source. This node needs one connection for itself. With HikariCP and Tomcat's pool it
+         * connects beside the pool, unless the pool sets a schema. Otherwise it takes one connection and keeps it.
          */
         public Builder dataSource(DataSource source) {
             dataSource = Objects.requireNonNull(source, "dataSource");
             return this;
         }
 
-        /** The JDBC URL of the database, instead of a data source. */
+        /** Sets the JDBC URL of the database, instead of a data source. */
         public Builder url(String jdbcUrl) {
             url = Objects.requireNonNull(jdbcUrl, "url");
             return this;
         }
 
-        /** The user that logs in at {@link #url}. */
+        /** Sets the user that logs in at {@link #url}. */
         public Builder user(String name) {
             properties.setProperty("user", name);
             return this;
         }
 
-        /** The password for {@link #user}. */
+        /** Sets the password for {@link #user}. */
         public Builder password(String secret) {
             properties.setProperty("password", secret);
             return this;
@@ -241,9 +240,8 @@ public final class JdbcLocks implements Locks {
         }
 
         /**
-         * Sets how long a heartbeat is trusted. The default is {@link Lease#DEFAULT}. Nodes may have different leases,
-         * up to the longest that the tables were created for: that of the first node, unless {@link JdbcSchema} was
-         * used.
+         * Sets how long a heartbeat is trusted. The default is {@link Lease#DEFAULT}. Nodes may have different leases, up to a
+         * limit in the tables. That limit is the lease of the first node, or the one given to {@link JdbcSchema}.
          */
         public Builder lease(Lease length) {
             lease = Objects.requireNonNull(length, "lease");
@@ -257,9 +255,9 @@ public final class JdbcLocks implements Locks {
         }
 
         /**
-         * Promises that the server has no replicas and is none. Only MySQL, MariaDB and SQL Server need it, and only to spare
-         * each new node its first wait of 1.25 leases where Highlander can't see that by itself. If it is wrong, two copies
-         * may run after a failover.
+         * Promises that the server has no replicas and is not a replica. On MySQL, MariaDB and SQL Server, Highlander can't
+         * always see this, and each new node then waits for 1.25 leases. If the promise is wrong, two copies may run after a
+         * failover.
          */
         public Builder notReplicated() {
             notReplicated = true;

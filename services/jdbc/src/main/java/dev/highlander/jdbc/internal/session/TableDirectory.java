@@ -55,8 +55,8 @@ public final class TableDirectory {
     /**
      * The last heartbeat of a run.
      *
-     * @param since when it was first read, by {@link System#nanoTime}
-     * @param seen whether it came while this object was watching
+     * @param since when this heartbeat was first read, by {@link System#nanoTime}
+     * @param seen whether the heartbeat came while this object was watching
      */
     private record Beat(long count, long since, boolean seen) {}
 
