@@ -130,7 +130,7 @@ final class Folder implements KeyDirectory {
 
     /** Throws if the folder can't be read. */
     void probe() throws IOException {
-        Files.newDirectoryStream(root).close();
+        list(root);
     }
 
     Problem problem(IOException e) {

@@ -88,7 +88,7 @@ class CommandLineIT {
         assertThat(highlander("step-down", "relay").outputAfterExit(64)).contains("carries no messages");
         awaitTick("2");
         assertThat(Files.readAllLines(ticks)).isSorted();
-        assertThat(highlander("status").outputAfterExit(0)).containsPattern("relay +held +second +- +2 ");
+        assertThat(highlander("where", "relay").outputAfterExit(0)).containsPattern("relay +held +second +- +2 ");
     }
 
     @Test
