@@ -184,7 +184,11 @@ final class RunNarrator implements SingletonListener {
     }
 
     private synchronized void heard(Optional<Holder> holder) {
-        String text = holder.map(RunNarrator::describe).orElse("");
+        // At the first look, a holder with our name is most likely this node, which is about to hear of its grant.
+        String text = holder.filter(found ->
+                        standingBy != null || !found.node().equals(locks.node().name()))
+                .map(RunNarrator::describe)
+                .orElse("");
         if (state == State.STANDBY && !text.equals(standingBy)) {
             if (!text.isEmpty() || standingBy == null) {
                 narrator.say("standing by" + text);

@@ -160,6 +160,17 @@ class RunNarratorTest {
     }
 
     @Test
+    void a_standby_does_not_name_itself_just_before_its_grant() {
+        Holder itself = new Holder(locks.node().name(), Optional.empty(), OptionalLong.empty(), Optional.empty());
+        locks.holder = CompletableFuture.completedFuture(Optional.of(itself));
+        account.begin();
+
+        await().atMost(Duration.ofMinutes(2)).until(() -> !soFar().isEmpty());
+
+        assertThat(toldInAll()).first().isEqualTo("highlander: standing by");
+    }
+
+    @Test
     void a_standby_that_can_not_tell_says_so() {
         account.begin();
 
