@@ -24,7 +24,6 @@ class TestingGuideTest {
                 .containsExactly(
                         program("MailRelayTest.java"),
                         program("GrantedByHandTest.java"),
-                        program("LocalLocksContractTest.java"),
                         program(Path.of("../services/jdbc/" + HERE).toAbsolutePath() + "/OwnDatabaseTest.java"));
     }
 

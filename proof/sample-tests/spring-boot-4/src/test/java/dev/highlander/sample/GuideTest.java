@@ -53,16 +53,16 @@ class GuideTest {
     }
 
     @Test
-    void the_pages_of_other_frameworks_show_their_samples() throws IOException {
-        for (String[] shown : new String[][] {
-            {"cdi.md", "cdi/src/main/java/dev/highlander/sample/cdi/MailRelay.java"},
-            {"micronaut.md", "micronaut/src/main/java/com/example/MailRelay.java"},
-            {"quarkus.md", "quarkus/src/main/java/com/example/MailRelay.java"}
-        }) {
-            assertThat(blocks(DOCS + shown[0], "(?s)```java\n(.*?)```"))
-                    .hasSize(1)
-                    .isEqualTo(blocks("../../../samples/" + shown[1], "(?s)// guide\n(.*?)// end"));
-        }
+    void the_page_of_other_frameworks_shows_their_samples() throws IOException {
+        assertThat(blocks(DOCS + "frameworks.md", "(?s)```java\n(.*?)```"))
+                .containsExactly(
+                        shownOf("quarkus/src/main/java/com/example/MailRelay.java"),
+                        shownOf("micronaut/src/main/java/com/example/MailRelay.java"),
+                        shownOf("cdi/src/main/java/dev/highlander/sample/cdi/MailRelay.java"));
+    }
+
+    private static String shownOf(String sample) throws IOException {
+        return String.join("\n", blocks("../../../samples/" + sample, "(?s)// guide\n(.*?)// end"));
     }
 
     @Test
