@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -45,9 +46,9 @@ public class PostgresProtocolBenchmark {
     @Setup(Level.Iteration)
     public void takeAll() {
         protocol = new PostgresProtocol(Lease.DEFAULT, LockId.of(-1), () -> 0.5);
-        protocol.connected(BACKEND, now);
+        on(new Event.Connected(BACKEND, null));
         for (int key = 1; key <= keys; key++) {
-            protocol.claim(key, LockId.of(key));
+            on(new Event.Claim(key, LockId.of(key), true));
         }
         talk();
         now += Lease.DEFAULT.settle();
@@ -60,7 +61,7 @@ public class PostgresProtocolBenchmark {
         LockId key = LockId.of(1);
         Long hold = holds.remove(key);
         if (hold != null) {
-            protocol.release(hold);
+            on(new Event.Release(hold));
         }
         return talk();
     }
@@ -75,17 +76,25 @@ public class PostgresProtocolBenchmark {
     /** Answers until there is nothing left to ask. */
     private int talk() {
         int requests = 0;
-        for (Request request = protocol.next(now); request != null; request = protocol.next(now)) {
+        for (Request request = on(new Event.Ready()); request != null; request = on(new Event.Ready())) {
             requests++;
-            protocol.reply(request, answer(request), new Sent(now, 0), now);
+            on(new Event.Replied(request, answer(request), new Sent(now, 0)));
             hear(request);
-            for (Notice notice : protocol.takeNotices()) {
-                if (notice instanceof Notice.Granted granted) {
-                    holds.put(granted.lock(), granted.hold());
-                }
-            }
         }
         return requests;
+    }
+
+    /** Returns the request to answer, if the event causes one. */
+    private @Nullable Request on(Event event) {
+        Request request = null;
+        for (Action action : protocol.on(event, now)) {
+            if (action instanceof Action.Grant grant) {
+                holds.put(grant.lock(), grant.hold());
+            } else if (action instanceof Action.Send send) {
+                request = send.request();
+            }
+        }
+        return request;
     }
 
     private Reply answer(Request request) {
@@ -103,13 +112,13 @@ public class PostgresProtocolBenchmark {
     /** The node hears what it has said itself. */
     private void hear(Request request) {
         if (request instanceof Request.Try) {
-            protocol.heard(BACKEND, "mark 1", now);
+            on(new Event.Heard(BACKEND, "mark 1"));
         } else if (request instanceof Request.Run run) {
-            run.terms().forEach(term -> protocol.heard(BACKEND, "run " + text(term) + " 10000", now));
+            run.terms().forEach(term -> on(new Event.Heard(BACKEND, "run " + text(term) + " 10000")));
         } else if (request instanceof Request.Clean clean) {
             clean.terms().forEach(term -> {
-                protocol.heard(BACKEND, "clean " + text(term), now);
-                protocol.heard(BACKEND, "free " + term.lock().wire(), now);
+                on(new Event.Heard(BACKEND, "clean " + text(term)));
+                on(new Event.Heard(BACKEND, "free " + term.lock().wire()));
             });
         }
     }

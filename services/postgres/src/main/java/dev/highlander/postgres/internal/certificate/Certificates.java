@@ -44,9 +44,32 @@ public class Certificates {
 
     private static final long NEVER = Long.MAX_VALUE;
 
+    /** A report of the runner. */
+    public sealed interface Event {
+        /** Replaces the runs that are watched. */
+        record Watch(Set<Announcement> runs) implements Event {}
+
+        /** A connection was made. {@code from} is the local end of it. */
+        record Connected(long connection, InetSocketAddress from) implements Event {}
+
+        @SuppressWarnings("ArrayRecordComponent")
+        record Answered(long connection, byte[] answer) implements Event {}
+
+        /** A connection has ended: {@code orderly} if the other side has closed it, otherwise by a reset. */
+        record Ended(long connection, boolean orderly) implements Event {}
+
+        record Refused(long connection) implements Event {}
+
+        /** A connection could not be made or has failed, but was not refused. */
+        record Failed(long connection) implements Event {}
+
+        /** Time has passed. */
+        record Tick() implements Event {}
+    }
+
     /** An order to the runner. Connections have numbers that are never used again. */
     public sealed interface Action {
-        /** Connects. The runner reports the result by {@link #connected}, {@link #refused} or {@link #failed}. */
+        /** Connects. The runner reports {@link Event.Connected}, {@link Event.Refused} or {@link Event.Failed}. */
         record Dial(long connection, ListenAddress to) implements Action {}
 
         /** Sends these bytes. */
@@ -106,7 +129,7 @@ public class Certificates {
     private final Map<Long, Line> connections = new LinkedHashMap<>();
     private final Map<ListenAddress, Address> addresses = new LinkedHashMap<>();
     private final Set<RunId> dead = new LinkedHashSet<>();
-    private final List<Action> actions = new ArrayList<>();
+    private List<Action> actions = new ArrayList<>();
     private long lastConnection;
 
     /** {@code lease} is in nanoseconds; {@code nonces} gives random bytes that nobody can guess. */
@@ -116,8 +139,27 @@ public class Certificates {
         this.nonces = nonces;
     }
 
-    /** Replaces the runs that are watched. */
-    public void watch(Set<Announcement> wanted, long now) {
+    public List<Action> on(Event event, long now) {
+        actions = new ArrayList<>();
+        if (event instanceof Event.Watch watch) {
+            watch(watch.runs(), now);
+        } else if (event instanceof Event.Connected made) {
+            connected(made.connection(), made.from(), now);
+        } else if (event instanceof Event.Answered answer) {
+            answered(answer.connection(), answer.answer(), now);
+        } else if (event instanceof Event.Ended end) {
+            ended(end.connection(), end.orderly(), now);
+        } else if (event instanceof Event.Refused refusal) {
+            refused(refusal.connection(), now);
+        } else if (event instanceof Event.Failed failure) {
+            failed(failure.connection(), now);
+        } else if (event instanceof Event.Tick) {
+            at(now);
+        }
+        return actions;
+    }
+
+    private void watch(Set<Announcement> wanted, long now) {
         Set<RunId> once = new HashSet<>();
         Set<RunId> twice = new HashSet<>();
         wanted.forEach(one -> {
@@ -153,7 +195,7 @@ public class Certificates {
     }
 
     /** Does what is due by {@code now}. */
-    public void at(long now) {
+    private void at(long now) {
         for (Line line : lines.values()) {
             if (now < line.wakeAt) {
                 continue;
@@ -172,7 +214,7 @@ public class Certificates {
         }
     }
 
-    /** The time at which {@link #at} is due if nothing happens before. */
+    /** The time at which {@link Event.Tick} is due if nothing happens before. */
     public long wakeAt() {
         return lines.values().stream().mapToLong(line -> line.wakeAt).min().orElse(NEVER);
     }
@@ -214,8 +256,7 @@ public class Certificates {
         line.wakeAt = now + lease / 5;
     }
 
-    /** A connection was made; {@code from} is this side's end of it. */
-    public void connected(long connection, InetSocketAddress from, long now) {
+    private void connected(long connection, InetSocketAddress from, long now) {
         Line line = connections.get(connection);
         if (line != null && line.state == State.DIALLING) {
             line.state = State.OPEN;
@@ -224,8 +265,7 @@ public class Certificates {
         }
     }
 
-    /** An answer came. */
-    public void answered(long connection, byte[] answer, long now) {
+    private void answered(long connection, byte[] answer, long now) {
         Line line = connections.get(connection);
         if (line == null || line.challenge == null || line.from == null) {
             return;
@@ -262,8 +302,7 @@ public class Certificates {
         line.again = Math.max(1, lease / 10_000);
     }
 
-    /** A connection has ended: {@code orderly} if the other side has closed it, otherwise by a reset. */
-    public void ended(long connection, boolean orderly, long now) {
+    private void ended(long connection, boolean orderly, long now) {
         Line line = connections.get(connection);
         if (line != null) {
             boolean wasOpen = line.answeredHere;
@@ -294,8 +333,7 @@ public class Certificates {
         return pause;
     }
 
-    /** A connection was refused. */
-    public void refused(long connection, long now) {
+    private void refused(long connection, long now) {
         Line line = connections.get(connection);
         if (line == null || line.state != State.DIALLING) {
             return;
@@ -313,19 +351,11 @@ public class Certificates {
         }
     }
 
-    /** A connection could not be made or has failed, for another reason than a refusal. */
-    public void failed(long connection, long now) {
+    private void failed(long connection, long now) {
         Line line = connections.get(connection);
         if (line != null) {
             over(line);
             line.wakeAt = now + pauseOf(line);
         }
-    }
-
-    /** The actions since the last call. */
-    public List<Action> takeActions() {
-        List<Action> taken = List.copyOf(actions);
-        actions.clear();
-        return taken;
     }
 }

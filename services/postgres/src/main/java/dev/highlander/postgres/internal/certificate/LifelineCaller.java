@@ -5,6 +5,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.certificate.Certificates.Action;
+import dev.highlander.postgres.internal.certificate.Certificates.Event;
 import dev.highlander.postgres.internal.protocol.PostgresRules;
 import dev.highlander.time.Time;
 import java.io.IOException;
@@ -16,9 +17,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
@@ -54,6 +57,7 @@ public final class LifelineCaller {
     private final Selector selector;
     private final Map<Long, Call> calls = new HashMap<>();
     private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
+    private final Queue<Action> pending = new ArrayDeque<>();
     private volatile boolean closed;
     private volatile int answering;
 
@@ -81,7 +85,7 @@ public final class LifelineCaller {
 
     /** Replaces the runs that are asked. May be called from any thread. */
     public void watch(Set<Announcement> names) {
-        inbox.add(() -> certificates.watch(names, now()));
+        inbox.add(() -> on(new Event.Watch(names)));
         selector.wakeup();
     }
 
@@ -142,11 +146,15 @@ public final class LifelineCaller {
         for (Runnable work = inbox.poll(); work != null; work = inbox.poll()) {
             work.run();
         }
-        certificates.at(now());
-        for (List<Action> all = certificates.takeActions(); !all.isEmpty(); all = certificates.takeActions()) {
-            all.forEach(this::carryOut);
+        on(new Event.Tick());
+        for (Action action = pending.poll(); action != null; action = pending.poll()) {
+            carryOut(action);
         }
         answering = certificates.answering(now());
+    }
+
+    private void on(Event event) {
+        pending.addAll(certificates.on(event, now()));
     }
 
     private void carryOut(Action action) {
@@ -204,16 +212,16 @@ public final class LifelineCaller {
     }
 
     private void connected(Call call) throws IOException {
-        certificates.connected(call.number, (InetSocketAddress) call.channel.getLocalAddress(), now());
+        on(new Event.Connected(call.number, (InetSocketAddress) call.channel.getLocalAddress()));
     }
 
     private void notConnected(long number, @Nullable SocketChannel channel, Exception why) {
         calls.remove(number);
         close(channel);
         if (why instanceof ConnectException refusal && OsRefusal.isRefusal(refusal)) {
-            certificates.refused(number, now());
+            on(new Event.Refused(number));
         } else {
-            certificates.failed(number, now());
+            on(new Event.Failed(number));
         }
     }
 
@@ -226,7 +234,7 @@ public final class LifelineCaller {
             // So few bytes are sent at once, or something is wrong.
             if (call.channel.write(ByteBuffer.wrap(challenge.bytes())) < LifelineProof.CHALLENGE) {
                 hangUp(call.number);
-                certificates.failed(call.number, now());
+                on(new Event.Failed(call.number));
             }
         } catch (IOException e) {
             // Nobody can tell how the connection ended: after it has reported a reset once, Linux reports an end of
@@ -243,7 +251,7 @@ public final class LifelineCaller {
             } else if (!call.answer.hasRemaining()) {
                 byte[] answer = call.answer.array().clone();
                 call.answer.clear();
-                certificates.answered(call.number, answer, now());
+                on(new Event.Answered(call.number, answer));
             }
         } catch (IOException e) {
             end(call, false);
@@ -252,7 +260,7 @@ public final class LifelineCaller {
 
     private void end(Call call, boolean orderly) {
         hangUp(call.number);
-        certificates.ended(call.number, orderly, now());
+        on(new Event.Ended(call.number, orderly));
     }
 
     private void hangUp(long number) {

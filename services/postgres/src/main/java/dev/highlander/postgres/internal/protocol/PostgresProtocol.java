@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about all keys of one node on one Postgres session. Events and the time go in, requests and notices come out.
+ * Decides about all keys of one node on one Postgres session. Events and the time go in, actions come out.
  * It has no threads, no I/O and no clock.
  *
  * <p>A granted lock does not permit a start yet. The server may have taken it from a holder that does not know. So the
@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * child was down before the lock was given back. The ledger can show the same. {@link PostgresRules} has the rules that
  * safety rests on.
  *
- * <p>One request is under way at a time. The caller asks {@link #next}, executes the request, calls {@link #reply}, and then
- * passes the notifications that came with the reply to {@link #heard}. The reply comes first because it names the mark to
- * listen for. Any error ends the session by {@link #disconnected}.
+ * <p>One request is under way at a time. The runner reports {@link Event.Ready}, executes the request, and reports its
+ * reply. Only then does it report the notifications that came with the reply, because the reply names the mark to listen
+ * for. Any error ends the session.
  */
 public class PostgresProtocol {
     /** The most locks in one statement of a session that has few, so that no statement delays a check for long. */
@@ -89,7 +89,7 @@ public class PostgresProtocol {
     private final Tenures tenures;
     private final LastHeard lastHeard = new LastHeard();
     private final TrySchedule tries;
-    private final List<Notice> notices = new ArrayList<>();
+
     private final Set<Long> lasting = new HashSet<>();
     private final Set<RunId> certified = new HashSet<>();
     private @Nullable Supplier<@Nullable Announcement> announcement;
@@ -119,6 +119,9 @@ public class PostgresProtocol {
     /** The server could not carry out a request. Until the next check, this node only gives locks back. */
     private boolean hindered;
 
+    /** The actions of the present event. */
+    private List<Action> actions = new ArrayList<>();
+
     /** {@code random} gives numbers in [0, 1). */
     public PostgresProtocol(Lease lease, LockId leaseLock, DoubleSupplier random) {
         this(new PostgresRules(), lease, leaseLock, random);
@@ -140,14 +143,42 @@ public class PostgresProtocol {
         announcement = by;
     }
 
-    // What claimants want.
-
-    void claim(long claim, LockId lock) {
-        claim(claim, lock, true);
+    public List<Action> on(Event event, long now) {
+        actions = new ArrayList<>();
+        if (event instanceof Event.Claim claim) {
+            claim(claim.claim(), claim.lock(), claim.diesWithProcess());
+        } else if (event instanceof Event.Withdraw withdraw) {
+            withdraw(withdraw.claim());
+        } else if (event instanceof Event.Release release) {
+            release(release.hold());
+        } else if (event instanceof Event.Close) {
+            close();
+        } else if (event instanceof Event.Connected session) {
+            connected(session.backend(), session.ceiling(), now);
+        } else if (event instanceof Event.Disconnected end) {
+            disconnected(end.why());
+            watchRunners();
+        } else if (event instanceof Event.Heard heard) {
+            heard(heard.sender(), heard.payload(), now);
+        } else if (event instanceof Event.Replied replied) {
+            reply(replied.request(), replied.reply(), replied.sent(), now);
+        } else if (event instanceof Event.HungUp gone) {
+            hungUp(gone.run(), now);
+        } else if (event instanceof Event.Certified dead) {
+            certified(dead.run(), now);
+        } else if (event instanceof Event.Ready) {
+            Request request = next(now);
+            if (request != null) {
+                actions.add(new Action.Send(request));
+            }
+            watchRunners();
+        }
+        return actions;
     }
 
-    /** {@code diesWithProcess} is whether the child certainly ends with this process. */
-    public void claim(long claim, LockId lock, boolean diesWithProcess) {
+    // Claims and holds.
+
+    private void claim(long claim, LockId lock, boolean diesWithProcess) {
         if (closing) {
             return;
         }
@@ -161,7 +192,7 @@ public class PostgresProtocol {
         wantNow(lock);
     }
 
-    public void withdraw(long claim) {
+    private void withdraw(long claim) {
         LockId lock = claims.remove(claim);
         lasting.remove(claim);
         if (lock == null) {
@@ -175,7 +206,7 @@ public class PostgresProtocol {
         forgetIfIdle(lock, contest);
     }
 
-    public void release(long hold) {
+    private void release(long hold) {
         Tenure held = tenures.get(hold);
         if (held != null) {
             giveUp(held);
@@ -189,8 +220,7 @@ public class PostgresProtocol {
         }
     }
 
-    /** Withdraws every claim; the session is to be kept until {@link #isFinished}. */
-    public void close() {
+    private void close() {
         closing = true;
         List.copyOf(claims.keySet()).forEach(this::withdraw);
     }
@@ -231,13 +261,13 @@ public class PostgresProtocol {
 
     // What becomes of the session.
 
-    public void connected(int backendPid, long now) {
+    private void connected(int backendPid, @Nullable Lease ceiling, long now) {
         connected = true;
         backend = backendPid;
         markDue = 0;
         latestToken = 0;
-        keepsLedger = false;
-        openAt = Long.MAX_VALUE;
+        keepsLedger = ceiling != null;
+        openAt = ceiling == null ? NEVER : rules.opensAt(ceiling, now);
         asks = announcement != null;
         toldUpTo = NEVER;
         beatAt = now;
@@ -245,14 +275,8 @@ public class PostgresProtocol {
         tries.allAt(now);
     }
 
-    /** The session that was just connected keeps a ledger, in which no node's lease is longer than {@code ceiling}. */
-    public void keepsLedger(Lease ceiling, long now) {
-        keepsLedger = true;
-        openAt = rules.opensAt(ceiling, now);
-    }
-
     /** The session is over. Its socket is closed, or will be at once. */
-    public void disconnected(Loss why) {
+    private void disconnected(Loss why) {
         if (!connected) {
             return;
         }
@@ -269,14 +293,14 @@ public class PostgresProtocol {
             if (!held.told || held.isGivenUp()) {
                 remove(held);
             } else {
-                notices.add(new Notice.Lost(held.id, why));
+                actions.add(new Action.Lose(held.id, why));
             }
         }
     }
 
     // What is heard.
 
-    public void heard(int sender, String payload, long now) {
+    private void heard(int sender, String payload, long now) {
         Message message = Message.parse(payload);
         if (!connected || message == null) {
             return;
@@ -313,19 +337,17 @@ public class PostgresProtocol {
         }
     }
 
-    /** The runs that last said they run a key that is wanted here, if they have changed since the last call. */
-    public Optional<Set<Announcement>> takeRunners() {
-        if (announcement == null || !lastHeard.haveRunnersChanged()) {
-            return Optional.empty();
+    private void watchRunners() {
+        if (announcement != null && lastHeard.haveRunnersChanged()) {
+            Set<Announcement> runners = lastHeard.takeRunners();
+            Announcement own = announcement.get();
+            runners.removeIf(by -> own != null && by.run().equals(own.run()));
+            actions.add(new Action.Watch(runners));
         }
-        Set<Announcement> names = lastHeard.takeRunners();
-        Announcement own = announcement.get();
-        names.removeIf(by -> own != null && by.run().equals(own.run()));
-        return Optional.of(names);
     }
 
     /** That run is certainly dead. So are the children of all terms that it ran last. */
-    public void certified(RunId run, long now) {
+    private void certified(RunId run, long now) {
         if (certified.size() < LastHeard.MEMORY) {
             certified.add(run);
         }
@@ -337,7 +359,7 @@ public class PostgresProtocol {
     }
 
     /** That run may be dead, so its keys may come free at any moment. They are tried often for a while. */
-    public void hungUp(RunId run, long now) {
+    private void hungUp(RunId run, long now) {
         tries.soon(
                 contests.keySet().stream()
                         .filter(lock -> run.equals(lastProcess(lock)))
@@ -378,7 +400,7 @@ public class PostgresProtocol {
         held.startNotBefore = rules.startNotBefore(proven, left.orElse(lease), held.settlesFrom, now);
         if (!held.isGivenUp()) {
             held.told = true;
-            notices.add(new Notice.Granted(held.claim, held.id, held.lock, held.startNotBefore, held.sent));
+            actions.add(new Action.Grant(held.claim, held.id, held.lock, held.startNotBefore, held.sent));
         }
     }
 
@@ -389,7 +411,7 @@ public class PostgresProtocol {
     // What to do next.
 
     /** The request to execute now, if any is due. */
-    public @Nullable Request next(long now) {
+    private @Nullable Request next(long now) {
         if (!connected) {
             return null;
         }
@@ -502,7 +524,7 @@ public class PostgresProtocol {
         return contest != null && contest.held == null;
     }
 
-    /** The time at which {@link #next} is due if nothing happens before. */
+    /** The time at which {@link Event.Ready} is due if nothing happens before. */
     public long wakeAt() {
         if (!connected) {
             return Long.MAX_VALUE;
@@ -524,7 +546,7 @@ public class PostgresProtocol {
 
     // What came of it.
 
-    public void reply(Request request, Reply reply, Sent sent, long now) {
+    private void reply(Request request, Reply reply, Sent sent, long now) {
         if (!connected) {
             return;
         }
@@ -579,7 +601,7 @@ public class PostgresProtocol {
 
     private void beat(boolean good, Sent sent, long now) {
         if (good) {
-            notices.add(new Notice.Confirmed(rules.trustedFrom(sent, now)));
+            actions.add(new Action.Trust(rules.trustedFrom(sent, now)));
             beatAt = sent.at() + (tenures.isEmpty() ? Intervals.idleHeartbeat(lease) : lease.heartbeat());
             othersFirst = now >= beatAt;
             hindered = false;
@@ -644,7 +666,7 @@ public class PostgresProtocol {
         for (Tenure held : tenures.in(Phase.ANNOUNCING)) {
             tenures.become(held, Phase.STARTABLE);
             if (!held.isGivenUp()) {
-                notices.add(new Notice.Startable(held.id, held.token));
+                actions.add(new Action.Start(held.id, held.token));
             }
         }
     }
@@ -666,14 +688,7 @@ public class PostgresProtocol {
 
     private void distrust(Problem why) {
         disconnected(Loss.REVOKED);
-        notices.add(new Notice.Distrusted(why));
-    }
-
-    /** The notices since the last call. */
-    public List<Notice> takeNotices() {
-        List<Notice> taken = List.copyOf(notices);
-        notices.clear();
-        return taken;
+        actions.add(new Action.Distrust(why));
     }
 
     // Book-keeping.

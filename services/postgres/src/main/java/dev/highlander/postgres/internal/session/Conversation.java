@@ -1,15 +1,17 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.RunId;
+import dev.highlander.postgres.internal.protocol.Action;
+import dev.highlander.postgres.internal.protocol.Event;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.Message;
-import dev.highlander.postgres.internal.protocol.Notice;
 import dev.highlander.postgres.internal.protocol.Phase;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Presence;
@@ -19,6 +21,7 @@ import dev.highlander.postgres.internal.protocol.Request;
 import dev.highlander.spi.Sent;
 import dev.highlander.time.Time;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +50,10 @@ public final class Conversation {
     private final Map<Long, Granted> grantsByHold = new LinkedHashMap<>(); // the oldest grant first
     private final Map<LockId, Key> keysByLock = new HashMap<>();
     private final Map<LockId, String> endings = new HashMap<>();
+    /** The actions that {@link #next} carries out, after it has seen all withdrawals that came before. */
+    private final List<Action> pending = new ArrayList<>();
+
+    private @Nullable Set<Announcement> runners;
     private SessionTrust trust;
     private OptionalLong question = OptionalLong.empty();
     private Consumer<String> texts = text -> {};
@@ -86,7 +93,7 @@ public final class Conversation {
     public void claim(long claim, Key key, LockId lock, Claimant claimant, boolean dies) {
         claims.put(claim, new Claimed(key, lock, claimant));
         namedKeys = null;
-        protocol.claim(claim, lock, dies);
+        on(new Event.Claim(claim, lock, dies));
         if (applications != null) {
             applications.keysChanged();
         }
@@ -95,7 +102,7 @@ public final class Conversation {
     public void withdraw(long claim) {
         claims.remove(claim);
         namedKeys = null;
-        protocol.withdraw(claim);
+        on(new Event.Withdraw(claim));
     }
 
     /** {@code ending} says how the term ended, for the ledger. */
@@ -104,7 +111,7 @@ public final class Conversation {
         if (about != null && keysByLock.containsKey(about.lock)) {
             endings.put(about.lock, ending);
         }
-        protocol.release(hold);
+        on(new Event.Release(hold));
     }
 
     /** The key of a held lock. */
@@ -144,7 +151,7 @@ public final class Conversation {
 
     /** Withdraws every claim. */
     public void close() {
-        protocol.close();
+        on(new Event.Close());
     }
 
     /** The keys of all holds that claimants have not given back yet. */
@@ -172,17 +179,19 @@ public final class Conversation {
 
     /** The runs that last said they run a key that is wanted here, if they have changed since the last call. */
     public Optional<Set<Announcement>> takeRunners() {
-        return protocol.takeRunners();
+        Optional<Set<Announcement>> taken = Optional.ofNullable(runners);
+        runners = null;
+        return taken;
     }
 
     /** That run may be dead, and its keys free. */
     public void hungUp(RunId run) {
-        protocol.hungUp(run, time.nanos());
+        on(new Event.HungUp(run));
     }
 
     /** That run is certainly dead. */
     public void certified(RunId run) {
-        protocol.certified(run, time.nanos());
+        on(new Event.Certified(run));
     }
 
     public boolean isFinished() {
@@ -192,21 +201,17 @@ public final class Conversation {
     /** {@code ledger} is the one that the session keeps, or null. */
     public void connected(int backend, @Nullable LedgerAccess ledger) {
         trust = new SessionTrust(time, lease.nanos());
-        long now = time.nanos();
-        protocol.connected(backend, now);
+        on(new Event.Connected(backend, ledger == null ? null : ledger.ceiling()));
         if (applications != null && !claims.isEmpty()) {
             applications.keysChanged();
-        }
-        if (ledger != null) {
-            protocol.keepsLedger(ledger.ceiling(), now);
         }
     }
 
     /** The socket is closed. All claimants are told that do not know it yet. */
     public void disconnected(Loss why) {
-        protocol.disconnected(why);
+        on(new Event.Disconnected(why));
         try {
-            tell();
+            carryOut();
         } catch (RefusedException e) {
             // It only asks to close the socket.
         }
@@ -220,10 +225,9 @@ public final class Conversation {
      * @throws RefusedException if the session can't be relied on any more: its socket is to be closed
      */
     public @Nullable Request next() throws RefusedException {
-        tell();
-        Request request = protocol.next(time.nanos());
-        tell();
-        return request;
+        carryOut();
+        on(new Event.Ready());
+        return carryOut();
     }
 
     /** The time of the next request if nothing happens before. */
@@ -234,7 +238,7 @@ public final class Conversation {
     public void heard(List<SessionConnection.Notification> notifications) {
         long now = time.nanos();
         for (SessionConnection.Notification one : notifications) {
-            protocol.heard(one.sender(), one.payload(), now);
+            pending.addAll(protocol.on(new Event.Heard(one.sender(), one.payload()), now));
             if (one.payload().startsWith("who") && Message.parse(one.payload()) instanceof Message.Who who) {
                 question = OptionalLong.of(who.nonce());
             } else if (one.payload().startsWith("say") && Message.parse(one.payload()) instanceof Message.Say say) {
@@ -301,7 +305,7 @@ public final class Conversation {
      * @param came the notifications that had come by the time of the reply
      */
     public void replied(Request request, Reply reply, Sent sent, List<SessionConnection.Notification> came) {
-        protocol.reply(request, reply, sent, time.nanos());
+        on(new Event.Replied(request, reply, sent));
         heard(came);
         if (request instanceof Request.Clean || request instanceof Request.Unlock) {
             for (LockId lock : request.locks()) {
@@ -311,35 +315,52 @@ public final class Conversation {
         }
     }
 
-    private void tell() throws RefusedException {
-        for (Notice notice : protocol.takeNotices()) {
-            if (notice instanceof Notice.Granted granted) {
+    private void on(Event event) {
+        pending.addAll(protocol.on(event, time.nanos()));
+    }
+
+    /** Carries out the pending actions, except for the request to send, which it returns. */
+    private @Nullable Request carryOut() throws RefusedException {
+        List<Action> actions = List.copyOf(pending);
+        pending.clear();
+        Request request = null;
+        Problem distrust = null;
+        for (Action action : actions) {
+            if (action instanceof Action.Send send) {
+                request = send.request();
+            } else if (action instanceof Action.Watch watch) {
+                runners = watch.runners();
+            } else if (action instanceof Action.Grant granted) {
                 granted(granted);
-            } else if (notice instanceof Notice.Startable startable) {
+            } else if (action instanceof Action.Start startable) {
                 Granted about = grantsByHold.get(startable.hold());
                 if (about != null) {
                     grantsByHold.put(
                             startable.hold(), new Granted(about.hold, about.lock, Optional.of(time.instant())));
                     about.hold.tellStartable(startable.token());
                 }
-            } else if (notice instanceof Notice.Lost lost) {
+            } else if (action instanceof Action.Lose lost) {
                 Granted about = grantsByHold.get(lost.hold());
                 if (about != null) {
                     about.hold.tellLost(lost.why());
                 }
-            } else if (notice instanceof Notice.Confirmed check) {
+            } else if (action instanceof Action.Trust check) {
                 trust.raise(check.sent());
                 confirmed.run();
-            } else if (notice instanceof Notice.Distrusted distrusted) {
-                throw new RefusedException(distrusted.why());
+            } else if (action instanceof Action.Distrust distrusted) {
+                distrust = distrusted.why();
             }
         }
+        if (distrust != null) {
+            throw new RefusedException(distrust);
+        }
+        return request;
     }
 
-    private void granted(Notice.Granted grant) {
+    private void granted(Action.Grant grant) {
         Claimed claimed = claims.get(grant.claim());
         if (claimed == null) {
-            protocol.release(grant.hold());
+            on(new Event.Release(grant.hold()));
             return;
         }
         PostgresHold hold = new PostgresHold(

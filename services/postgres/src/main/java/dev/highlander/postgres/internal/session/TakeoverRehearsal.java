@@ -12,6 +12,7 @@ import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.ListenAddress;
 import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.certificate.Certificates;
+import dev.highlander.postgres.internal.certificate.Certificates.Event;
 import dev.highlander.postgres.internal.certificate.LifelineProof;
 import dev.highlander.postgres.internal.protocol.AnnouncementFormat;
 import dev.highlander.postgres.internal.protocol.LockId;
@@ -112,16 +113,15 @@ final class TakeoverRehearsal implements Claimant {
         }
         Certificates certificates =
                 new Certificates(new PostgresRules(), Lease.DEFAULT.nanos(), () -> new byte[LifelineProof.NONCE]);
-        certificates.watch(Set.of(other), 0);
-        certificates.connected(1, HERE, 0);
-        for (Certificates.Action action : certificates.takeActions()) {
+        certificates.on(new Event.Watch(Set.of(other)), 0);
+        for (Certificates.Action action : certificates.on(new Event.Connected(1, HERE), 0)) {
             if (action instanceof Certificates.Action.Challenge challenge) {
                 byte[] answer = LifelineProof.answer(other.run(), HERE, HERE, challenge.bytes());
-                certificates.answered(1, answer, 0);
+                certificates.on(new Event.Answered(1, answer), 0);
             }
         }
-        certificates.ended(1, true, 0);
-        certificates.refused(2, 0);
+        certificates.on(new Event.Ended(1, true), 0);
+        certificates.on(new Event.Refused(2), 0);
         return certificates.isCertified(other.run());
     }
 

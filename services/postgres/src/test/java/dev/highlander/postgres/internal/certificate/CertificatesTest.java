@@ -6,8 +6,10 @@ import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.ListenAddress;
 import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.certificate.Certificates.Action;
+import dev.highlander.postgres.internal.certificate.Certificates.Event;
 import dev.highlander.postgres.internal.protocol.PostgresRules;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +27,7 @@ class CertificatesTest {
 
     private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.9", 40_000);
 
+    private final List<Action> ordered = new ArrayList<>();
     private final Certificates certificates =
             new Certificates(new PostgresRules(), LEASE, () -> new byte[LifelineProof.NONCE]);
     private long now = SECOND;
@@ -33,30 +36,42 @@ class CertificatesTest {
         return new Announcement(RunId.parse(run), ListenAddress.parse(at));
     }
 
+    private void on(Event event, long at) {
+        ordered.addAll(certificates.on(event, at));
+    }
+
+    /** Returns the actions since the last call. */
+    private List<Action> takeActions() {
+        List<Action> taken = List.copyOf(ordered);
+        ordered.clear();
+        return taken;
+    }
+
     private void watch(Announcement... all) {
-        certificates.watch(Set.of(all), now);
+        on(new Event.Watch(Set.of(all)), now);
     }
 
     private <C extends Action> C the(Class<C> kind) {
-        List<Action> actions = certificates.takeActions();
+        List<Action> actions = takeActions();
         assertThat(actions).hasSize(1).first().isInstanceOf(kind);
         return kind.cast(actions.get(0));
     }
 
     private void nothing() {
-        assertThat(certificates.takeActions()).isEmpty();
+        assertThat(takeActions()).isEmpty();
     }
 
     /** Dialled, and challenged. */
     private Action.Challenge connected() {
-        certificates.connected(the(Action.Dial.class).connection(), HERE, now);
+        on(new Event.Connected(the(Action.Dial.class).connection(), HERE), now);
         return the(Action.Challenge.class);
     }
 
     private void answer(Action.Challenge challenge, Announcement by) {
-        certificates.answered(
-                challenge.connection(),
-                LifelineProof.answer(by.run(), LifelineProof.socket(by.at()), HERE, challenge.bytes()),
+        on(
+                new Event.Answered(
+                        challenge.connection(),
+                        LifelineProof.answer(by.run(), LifelineProof.socket(by.at()), HERE, challenge.bytes())),
                 now);
     }
 
@@ -71,8 +86,8 @@ class CertificatesTest {
 
     /** The connection on which {@code by} answered comes to an orderly end, and is dialled again. */
     private long hungUpAndDialled(long connection, Announcement by) {
-        certificates.ended(connection, true, now);
-        List<Action> actions = certificates.takeActions();
+        on(new Event.Ended(connection, true), now);
+        List<Action> actions = takeActions();
         assertThat(actions).hasSize(2).first().isEqualTo(new Action.HungUp(by.run()));
         assertThat(actions.get(1)).isInstanceOf(Action.Dial.class);
         return ((Action.Dial) actions.get(1)).connection();
@@ -80,8 +95,8 @@ class CertificatesTest {
 
     /** The same, and it is refused. */
     private List<Action> refusedAfterItsEnd(long connection, Announcement by) {
-        certificates.refused(hungUpAndDialled(connection, by), now);
-        return certificates.takeActions();
+        on(new Event.Refused(hungUpAndDialled(connection, by)), now);
+        return takeActions();
     }
 
     @Test
@@ -97,14 +112,14 @@ class CertificatesTest {
 
     @Test
     void it_is_dialled_at_once_when_its_connection_ends() {
-        certificates.ended(answered(A), false, now);
+        on(new Event.Ended(answered(A), false), now);
 
         assertThat(the(Action.Dial.class).to()).isEqualTo(A.at());
     }
 
     @Test
     void the_end_alone_proves_nothing() {
-        certificates.connected(hungUpAndDialled(answered(A), A), HERE, now);
+        on(new Event.Connected(hungUpAndDialled(answered(A), A), HERE), now);
 
         answer(the(Action.Challenge.class), A);
         nothing();
@@ -113,13 +128,13 @@ class CertificatesTest {
 
     @Test
     void a_timeout_or_a_reset_when_it_is_dialled_proves_nothing_but_a_later_refusal_does() {
-        certificates.failed(hungUpAndDialled(answered(A), A), now);
+        on(new Event.Failed(hungUpAndDialled(answered(A), A)), now);
         nothing();
 
         now += LEASE / 5;
-        certificates.at(now);
-        certificates.refused(the(Action.Dial.class).connection(), now);
-        assertThat(certificates.takeActions()).containsExactly(new Action.Certified(A.run()));
+        on(new Event.Tick(), now);
+        on(new Event.Refused(the(Action.Dial.class).connection()), now);
+        assertThat(takeActions()).containsExactly(new Action.Certified(A.run()));
     }
 
     /** The kernel of a process that dies resets who comes between the end of its connections and that of its listener. */
@@ -128,12 +143,12 @@ class CertificatesTest {
         long dialled = hungUpAndDialled(answered(A), A);
         long longest = 0;
         for (int i = 0; i < 20; i++) {
-            certificates.failed(dialled, now);
+            on(new Event.Failed(dialled), now);
             long pause = certificates.wakeAt() - now;
             assertThat(pause).isBetween(longest, i == 0 ? LEASE / 1000 : LEASE / 5);
             longest = pause;
             now += pause;
-            certificates.at(now);
+            on(new Event.Tick(), now);
             dialled = the(Action.Dial.class).connection();
         }
         assertThat(longest).isEqualTo(LEASE / 5);
@@ -143,10 +158,10 @@ class CertificatesTest {
     void an_address_that_never_answered_proves_nothing() {
         watch(A);
         for (int i = 0; i < 3; i++) {
-            certificates.refused(the(Action.Dial.class).connection(), now);
+            on(new Event.Refused(the(Action.Dial.class).connection()), now);
             nothing();
             now = certificates.wakeAt();
-            certificates.at(now);
+            on(new Event.Tick(), now);
         }
         assertThat(certificates.isCertified(A.run())).isFalse();
     }
@@ -161,7 +176,7 @@ class CertificatesTest {
         long dialled = hungUpAndDialled(challenge.connection(), A);
 
         now += LEASE - SECOND + 1;
-        certificates.refused(dialled, now);
+        on(new Event.Refused(dialled), now);
 
         nothing();
     }
@@ -176,7 +191,7 @@ class CertificatesTest {
         long dialled = hungUpAndDialled(challenge.connection(), A);
 
         now += LEASE - SECOND;
-        certificates.refused(dialled, now);
+        on(new Event.Refused(dialled), now);
 
         assertThat(the(Action.Certified.class).run()).isEqualTo(A.run());
     }
@@ -185,10 +200,10 @@ class CertificatesTest {
     @Test
     void a_refusal_although_the_connection_never_ended_proves_nothing() {
         long connection = answered(A);
-        certificates.failed(connection, now);
+        on(new Event.Failed(connection), now);
         now = certificates.wakeAt();
-        certificates.at(now);
-        certificates.refused(the(Action.Dial.class).connection(), now);
+        on(new Event.Tick(), now);
+        on(new Event.Refused(the(Action.Dial.class).connection()), now);
 
         nothing();
     }
@@ -196,12 +211,12 @@ class CertificatesTest {
     /** By a firewall that refuses for the living, or by the machine that has the address now. */
     @Test
     void a_refusal_after_a_reset_proves_nothing_however_often_it_comes() {
-        certificates.ended(answered(A), false, now);
+        on(new Event.Ended(answered(A), false), now);
         for (int i = 0; i < 5; i++) {
-            certificates.refused(the(Action.Dial.class).connection(), now);
+            on(new Event.Refused(the(Action.Dial.class).connection()), now);
             nothing();
             now = certificates.wakeAt();
-            certificates.at(now);
+            on(new Event.Tick(), now);
         }
         assertThat(certificates.isCertified(A.run())).isFalse();
     }
@@ -211,26 +226,26 @@ class CertificatesTest {
     void who_is_accepted_after_the_end_and_not_answered_dials_again_soon_until_it_is_refused() {
         long dialled = hungUpAndDialled(answered(A), A);
         for (int i = 0; i < 3; i++) {
-            certificates.connected(dialled, HERE, now);
+            on(new Event.Connected(dialled, HERE), now);
             the(Action.Challenge.class);
-            certificates.ended(dialled, false, now);
+            on(new Event.Ended(dialled, false), now);
             nothing();
             assertThat(certificates.wakeAt() - now).isPositive().isLessThanOrEqualTo(LEASE / 1000);
             now = certificates.wakeAt();
-            certificates.at(now);
+            on(new Event.Tick(), now);
             dialled = the(Action.Dial.class).connection();
         }
-        certificates.refused(dialled, now);
-        assertThat(certificates.takeActions()).containsExactly(new Action.Certified(A.run()));
+        on(new Event.Refused(dialled), now);
+        assertThat(takeActions()).containsExactly(new Action.Certified(A.run()));
     }
 
     @Test
     void an_answer_after_the_end_takes_back_what_the_end_has_shown() {
         long dialled = hungUpAndDialled(answered(A), A);
-        certificates.connected(dialled, HERE, now);
+        on(new Event.Connected(dialled, HERE), now);
         answer(the(Action.Challenge.class), A);
-        certificates.ended(dialled, false, now);
-        certificates.refused(the(Action.Dial.class).connection(), now);
+        on(new Event.Ended(dialled, false), now);
+        on(new Event.Refused(the(Action.Dial.class).connection()), now);
 
         nothing();
     }
@@ -241,9 +256,10 @@ class CertificatesTest {
         watch(A);
         Action.Challenge challenge = connected();
         InetSocketAddress translated = new InetSocketAddress("10.0.0.8", 40_000);
-        certificates.answered(
-                challenge.connection(),
-                LifelineProof.answer(A.run(), LifelineProof.socket(A.at()), translated, challenge.bytes()),
+        on(
+                new Event.Answered(
+                        challenge.connection(),
+                        LifelineProof.answer(A.run(), LifelineProof.socket(A.at()), translated, challenge.bytes())),
                 now);
 
         the(Action.HangUp.class);
@@ -253,16 +269,16 @@ class CertificatesTest {
     @Test
     void the_end_of_a_connection_on_which_it_did_not_answer_proves_nothing() {
         long connection = answered(A);
-        certificates.failed(connection, now);
+        on(new Event.Failed(connection), now);
         now = certificates.wakeAt();
-        certificates.at(now);
+        on(new Event.Tick(), now);
         Action.Challenge challenge = connected();
-        certificates.ended(challenge.connection(), true, now);
+        on(new Event.Ended(challenge.connection(), true), now);
         nothing();
 
         now = certificates.wakeAt();
-        certificates.at(now);
-        certificates.refused(the(Action.Dial.class).connection(), now);
+        on(new Event.Tick(), now);
+        on(new Event.Refused(the(Action.Dial.class).connection()), now);
         nothing();
     }
 
@@ -270,13 +286,13 @@ class CertificatesTest {
     void the_answer_of_another_proves_nothing_and_takes_away_what_was_proven() {
         long connection = answered(A);
         now = certificates.wakeAt();
-        certificates.at(now);
+        on(new Event.Tick(), now);
         answer(the(Action.Challenge.class), B);
         assertThat(the(Action.HangUp.class).connection()).isEqualTo(connection);
 
         now = certificates.wakeAt();
-        certificates.at(now);
-        certificates.refused(the(Action.Dial.class).connection(), now);
+        on(new Event.Tick(), now);
+        on(new Event.Refused(the(Action.Dial.class).connection()), now);
         nothing();
     }
 
@@ -285,7 +301,7 @@ class CertificatesTest {
         long first = answered(A);
         assertThat(refusedAfterItsEnd(first, A)).hasSize(1);
         watch(B);
-        certificates.refused(the(Action.Dial.class).connection(), now);
+        on(new Event.Refused(the(Action.Dial.class).connection()), now);
 
         nothing();
         assertThat(certificates.isCertified(B.run())).isFalse();
@@ -321,14 +337,14 @@ class CertificatesTest {
     void it_is_challenged_five_times_a_lease_and_without_an_answer_for_a_lease_hung_up_and_dialled_again() {
         long connection = answered(A);
         now += LEASE / 5;
-        certificates.at(now);
+        on(new Event.Tick(), now);
         the(Action.Challenge.class);
 
         now += LEASE;
-        certificates.at(now);
+        on(new Event.Tick(), now);
         assertThat(the(Action.HangUp.class).connection()).isEqualTo(connection);
         now += LEASE / 5;
-        certificates.at(now);
+        on(new Event.Tick(), now);
         the(Action.Dial.class);
     }
 
@@ -337,9 +353,9 @@ class CertificatesTest {
         watch(A);
         long dialled = the(Action.Dial.class).connection();
         now += LEASE;
-        certificates.at(now);
+        on(new Event.Tick(), now);
         assertThat(the(Action.HangUp.class).connection()).isEqualTo(dialled);
-        certificates.refused(dialled, now);
+        on(new Event.Refused(dialled), now);
         nothing();
     }
 
@@ -347,13 +363,13 @@ class CertificatesTest {
     void what_is_told_of_a_connection_that_is_over_counts_for_nothing() {
         long connection = answered(A);
         long dialled = hungUpAndDialled(connection, A);
-        certificates.ended(connection, true, now);
-        certificates.refused(connection, now);
-        certificates.answered(connection, new byte[32], now);
-        certificates.connected(connection, HERE, now);
+        on(new Event.Ended(connection, true), now);
+        on(new Event.Refused(connection), now);
+        on(new Event.Answered(connection, new byte[32]), now);
+        on(new Event.Connected(connection, HERE), now);
         nothing();
 
-        certificates.refused(dialled, now);
+        on(new Event.Refused(dialled), now);
         the(Action.Certified.class);
     }
 
@@ -384,29 +400,29 @@ class CertificatesTest {
         assertThat(certificates.wakeAt()).as("after an answer").isEqualTo(now + LEASE / 5);
 
         watch(ELSEWHERE);
-        certificates.takeActions().stream()
+        takeActions().stream()
                 .filter(Action.Dial.class::isInstance)
-                .forEach(dial -> certificates.failed(((Action.Dial) dial).connection(), now));
+                .forEach(dial -> on(new Event.Failed(((Action.Dial) dial).connection()), now));
         assertThat(certificates.wakeAt()).as("after a failure").isEqualTo(now + LEASE / 5);
 
         turnToTheNextDial();
-        certificates.refused(the(Action.Dial.class).connection(), now);
+        on(new Event.Refused(the(Action.Dial.class).connection()), now);
         assertThat(certificates.wakeAt()).as("after a refusal").isEqualTo(now + LEASE / 5);
 
         turnToTheNextDial();
         Action.Challenge challenge = connected();
-        certificates.answered(challenge.connection(), new byte[32], now);
+        on(new Event.Answered(challenge.connection(), new byte[32]), now);
         the(Action.HangUp.class);
         assertThat(certificates.wakeAt()).as("after a wrong answer").isEqualTo(now + LEASE / 5);
 
         turnToTheNextDial();
-        certificates.ended(connected().connection(), true, now);
+        on(new Event.Ended(connected().connection(), true), now);
         assertThat(certificates.wakeAt()).as("after an end without an answer").isEqualTo(now + LEASE / 5);
     }
 
     private void turnToTheNextDial() {
         now = certificates.wakeAt();
-        certificates.at(now);
+        on(new Event.Tick(), now);
     }
 
     @Test
@@ -414,7 +430,7 @@ class CertificatesTest {
         long dialled = hungUpAndDialled(answered(A), A);
         long wait = LEASE / 10_000;
         for (int i = 0; i < 15; i++) {
-            certificates.ended(dialled, false, now);
+            on(new Event.Ended(dialled, false), now);
             assertThat(certificates.wakeAt()).isEqualTo(now + wait);
             wait = Math.min(2 * wait, LEASE / 5);
             turnToTheNextDial();
@@ -433,9 +449,7 @@ class CertificatesTest {
         for (int i = 0; i < Certificates.LINES + 10; i++) {
             many.add(new Announcement(RunId.random(), A.at()));
         }
-        certificates.watch(many, now);
-        assertThat(certificates.takeActions())
-                .filteredOn(Action.Dial.class::isInstance)
-                .hasSize(Certificates.LINES);
+        on(new Event.Watch(many), now);
+        assertThat(takeActions()).filteredOn(Action.Dial.class::isInstance).hasSize(Certificates.LINES);
     }
 }

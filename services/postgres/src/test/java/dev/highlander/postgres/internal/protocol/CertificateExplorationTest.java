@@ -7,6 +7,7 @@ import dev.highlander.postgres.ListenAddress;
 import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.certificate.Certificates;
 import dev.highlander.postgres.internal.certificate.Certificates.Action;
+import dev.highlander.postgres.internal.certificate.Certificates.Event;
 import dev.highlander.postgres.internal.certificate.LifelineProof;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -81,6 +82,7 @@ class CertificateExplorationTest {
 
     /** One machine, and the world that it is in. */
     private static final class World {
+        private final List<Action> ordered = new ArrayList<>();
         private final Certificates certificates;
         private final boolean[] dead = new boolean[2];
         private int living;
@@ -103,7 +105,7 @@ class CertificateExplorationTest {
         World(SimLifelines.Makers makers, boolean forging) {
             this.forging = forging;
             certificates = makers.make(LEASE, () -> new byte[LifelineProof.NONCE]);
-            certificates.watch(Set.of(RUNS.get(0)), now);
+            on(new Event.Watch(Set.of(RUNS.get(0))), now);
             pump();
         }
 
@@ -112,7 +114,7 @@ class CertificateExplorationTest {
             switch (move) {
                 case TIME -> {
                     now += STEP;
-                    certificates.at(now);
+                    on(new Event.Tick(), now);
                 }
                 case SLEEP -> now += LEASE + STEP;
                 case ARRIVES -> {
@@ -126,7 +128,7 @@ class CertificateExplorationTest {
                     }
                     long failed = connection;
                     connection = -1;
-                    certificates.failed(failed, now);
+                    on(new Event.Failed(failed), now);
                 }
                 case DIES -> {
                     if (living < 0) {
@@ -182,7 +184,7 @@ class CertificateExplorationTest {
                         return false;
                     }
                     named = true;
-                    certificates.watch(Set.of(RUNS.get(1)), now);
+                    on(new Event.Watch(Set.of(RUNS.get(1))), now);
                 }
             }
             pump();
@@ -197,12 +199,12 @@ class CertificateExplorationTest {
                 if (forged || living < 0) {
                     long refused = connection;
                     connection = -1;
-                    certificates.refused(refused, now);
+                    on(new Event.Refused(refused), now);
                 } else {
                     open = true;
                     with = living;
                     heardAt = now;
-                    certificates.connected(connection, HERE, now);
+                    on(new Event.Connected(connection, HERE), now);
                 }
                 return true;
             }
@@ -220,14 +222,14 @@ class CertificateExplorationTest {
             byte[] answer = LifelineProof.answer(RUNS.get(with).run(), LifelineProof.socket(AT), HERE, challenge);
             challenge = null;
             heardAt = now;
-            certificates.answered(connection, answer, now);
+            on(new Event.Answered(connection, answer), now);
             return true;
         }
 
         private void end(boolean orderly) {
             long ended = connection;
             hungUp();
-            certificates.ended(ended, orderly, now);
+            on(new Event.Ended(ended, orderly), now);
         }
 
         private void hungUp() {
@@ -238,8 +240,19 @@ class CertificateExplorationTest {
             ending = false;
         }
 
+        private void on(Event event, long at) {
+            ordered.addAll(certificates.on(event, at));
+        }
+
+        /** Returns the actions since the last call. */
+        private List<Action> takeActions() {
+            List<Action> taken = List.copyOf(ordered);
+            ordered.clear();
+            return taken;
+        }
+
         private void pump() {
-            for (Action action : certificates.takeActions()) {
+            for (Action action : takeActions()) {
                 if (action instanceof Action.Dial dial) {
                     hungUp();
                     connection = dial.connection();

@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
@@ -73,30 +72,22 @@ final class CertificateMutants {
     }
 
     private static final class EndIsDeath extends Certificates {
-        private final List<Action> actions = new ArrayList<>();
-
         EndIsDeath(long lease, Supplier<byte[]> nonces) {
             super(new PostgresRules(), lease, nonces);
         }
 
         @Override
-        public void ended(long connection, boolean orderly, long now) {
-            super.ended(connection, true, now);
-            List<Action> next = super.takeActions();
-            actions.addAll(next);
-            for (Action one : next) {
-                if (one instanceof Action.Dial dial) {
-                    refused(dial.connection(), now);
+        public List<Action> on(Event event, long now) {
+            if (!(event instanceof Event.Ended end)) {
+                return super.on(event, now);
+            }
+            List<Action> actions = new ArrayList<>(super.on(new Event.Ended(end.connection(), true), now));
+            for (Action action : List.copyOf(actions)) {
+                if (action instanceof Action.Dial dial) {
+                    actions.addAll(super.on(new Event.Refused(dial.connection()), now));
                 }
             }
-        }
-
-        @Override
-        public List<Action> takeActions() {
-            actions.addAll(super.takeActions());
-            List<Action> taken = List.copyOf(actions);
-            actions.clear();
-            return taken;
+            return actions;
         }
     }
 
@@ -113,13 +104,13 @@ final class CertificateMutants {
         }
 
         @Override
-        public void failed(long connection, long now) {
-            refused(connection, now);
+        public List<Action> on(Event event, long now) {
+            return super.on(event instanceof Event.Failed failed ? new Event.Refused(failed.connection()) : event, now);
         }
     }
 
     /** "Whoever had it is dead." */
-    private static final class AnyHolder extends PostgresProtocol {
+    private static final class AnyHolder extends Tampered {
         private final Set<Announcement> ever = new HashSet<>();
 
         AnyHolder(Lease lease, LockId leaseLock, DoubleSupplier random) {
@@ -127,20 +118,19 @@ final class CertificateMutants {
         }
 
         @Override
-        public Optional<Set<Announcement>> takeRunners() {
-            Optional<Set<Announcement>> names = super.takeRunners();
-            names.ifPresent(ever::addAll);
-            return names.map(now -> new HashSet<>(ever));
+        Set<Announcement> watched(Set<Announcement> runners) {
+            ever.addAll(runners);
+            return new HashSet<>(ever);
         }
 
         @Override
-        public void certified(RunId run, long now) {
+        void certified(RunId run, long now) {
             ever.stream().map(Announcement::run).forEach(each -> super.certified(each, now));
         }
     }
 
     /** So its death is taken for that of whoever may still run. */
-    private static final class TellsTooEarly extends PostgresProtocol {
+    private static final class TellsTooEarly extends Tampered {
         private Supplier<Announcement> by;
         private Request.Run early;
         private Set<LockId> granted = Set.of();
@@ -156,7 +146,7 @@ final class CertificateMutants {
         }
 
         @Override
-        public Request next(long now) {
+        Request next(long now) {
             if (!granted.isEmpty()) {
                 early = new Request.Run(
                         granted.stream()
@@ -170,7 +160,7 @@ final class CertificateMutants {
         }
 
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
+        void reply(Request request, Reply reply, Sent sent, long now) {
             if (request == early) {
                 return;
             }
@@ -182,7 +172,7 @@ final class CertificateMutants {
     }
 
     /** "Nobody is there any more." */
-    private static final class ByAddress extends PostgresProtocol {
+    private static final class ByAddress extends Tampered {
         private final Map<RunId, ListenAddress> places = new HashMap<>();
         private final Set<ListenAddress> refused = new HashSet<>();
 
@@ -191,7 +181,7 @@ final class CertificateMutants {
         }
 
         @Override
-        public void heard(int sender, String payload, long now) {
+        void heard(int sender, String payload, long now) {
             super.heard(sender, payload, now);
             if (Message.parse(payload) instanceof Message.Run run && run.by() != null) {
                 places.put(run.by().run(), run.by().at());
@@ -202,7 +192,7 @@ final class CertificateMutants {
         }
 
         @Override
-        public void certified(RunId run, long now) {
+        void certified(RunId run, long now) {
             refused.add(places.get(run));
             super.certified(run, now);
         }

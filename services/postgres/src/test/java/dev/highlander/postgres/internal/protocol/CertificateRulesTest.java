@@ -46,7 +46,7 @@ class CertificateRulesTest {
                         + AnnouncementFormat.wire(by));
     }
 
-    private Notice.Granted granted() {
+    private Action.Grant granted() {
         return node.granted(1, KEY);
     }
 
@@ -54,7 +54,7 @@ class CertificateRulesTest {
         return node.next() instanceof Request.Begin;
     }
 
-    private void assertSettlesInFull(Notice.Granted granted) {
+    private void assertSettlesInFull(Action.Grant granted) {
         assertThat(granted.startNotBefore()).isEqualTo(node.now + LEASE.settle());
         assertThat(asksToRun()).isFalse();
     }
@@ -62,15 +62,15 @@ class CertificateRulesTest {
     @Test
     void a_hold_whose_last_run_is_dead_may_start_without_a_settle_after_its_own_mark_and_run() {
         hearRun(7, KEY, 5, ONE);
-        node.protocol.certified(ONE.run(), node.now);
-        node.protocol.claim(1, KEY);
+        node.on(new Event.Certified(ONE.run()));
+        node.claim(1, KEY);
         node.got(KEY);
         assertThat(asksToRun()).as("before its mark").isFalse();
         node.marked();
 
-        assertThat(node.the(Notice.Granted.class).startNotBefore()).isEqualTo(node.now);
+        assertThat(node.the(Action.Grant.class).startNotBefore()).isEqualTo(node.now);
         node.ran(6);
-        assertThat(node.the(Notice.Startable.class).token()).isEqualTo(6);
+        assertThat(node.the(Action.Start.class).token()).isEqualTo(6);
     }
 
     @Test
@@ -79,7 +79,7 @@ class CertificateRulesTest {
         granted();
         assertThat(asksToRun()).isFalse();
 
-        node.protocol.certified(ONE.run(), node.now);
+        node.on(new Event.Certified(ONE.run()));
 
         assertThat(node.protocol.wakeAt()).isLessThanOrEqualTo(node.now);
         assertThat(asksToRun()).isTrue();
@@ -89,10 +89,10 @@ class CertificateRulesTest {
     void the_death_of_an_earlier_holder_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         hearRun(8, KEY, 6, TWO);
-        node.protocol.certified(ONE.run(), node.now);
+        node.on(new Event.Certified(ONE.run()));
 
         assertSettlesInFull(granted());
-        node.protocol.certified(ONE.run(), node.now);
+        node.on(new Event.Certified(ONE.run()));
         assertThat(asksToRun()).isFalse();
     }
 
@@ -100,7 +100,7 @@ class CertificateRulesTest {
     void the_death_of_who_runs_another_key_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         hearRun(8, OTHER_KEY, 6, TWO);
-        node.protocol.certified(TWO.run(), node.now);
+        node.on(new Event.Certified(TWO.run()));
 
         assertSettlesInFull(granted());
     }
@@ -109,7 +109,7 @@ class CertificateRulesTest {
     void a_last_run_that_names_nobody_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         node.hearRun(8, KEY, 6);
-        node.protocol.certified(ONE.run(), node.now);
+        node.on(new Event.Certified(ONE.run()));
 
         assertSettlesInFull(granted());
     }
@@ -117,8 +117,8 @@ class CertificateRulesTest {
     @Test
     void what_was_heard_on_an_earlier_session_is_worth_nothing() {
         hearRun(7, KEY, 5, ONE);
-        node.protocol.certified(ONE.run(), node.now);
-        node.protocol.disconnected(Loss.DISCONNECTED);
+        node.on(new Event.Certified(ONE.run()));
+        node.disconnected(Loss.DISCONNECTED);
         node.connect(BACKEND);
         node.take(Request.Ask.class);
         node.answer(new Reply.Checked(true));
@@ -128,7 +128,7 @@ class CertificateRulesTest {
 
     @Test
     void nobody_was_heard_of() {
-        node.protocol.certified(ONE.run(), node.now);
+        node.on(new Event.Certified(ONE.run()));
         assertSettlesInFull(granted());
     }
 
@@ -138,8 +138,8 @@ class CertificateRulesTest {
         granted();
         hearRun(8, KEY, 6, TWO);
 
-        node.protocol.certified(ONE.run(), node.now);
-        node.protocol.certified(TWO.run(), node.now);
+        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(TWO.run()));
 
         assertThat(asksToRun()).isFalse();
     }
@@ -147,9 +147,9 @@ class CertificateRulesTest {
     @Test
     void a_hold_that_was_given_up_is_not_started_by_a_certificate() {
         hearRun(7, KEY, 5, ONE);
-        Notice.Granted granted = granted();
-        node.protocol.release(granted.hold());
-        node.protocol.certified(ONE.run(), node.now);
+        Action.Grant granted = granted();
+        node.release(granted.hold());
+        node.on(new Event.Certified(ONE.run()));
 
         assertThat(node.next()).isInstanceOf(Request.Unlock.class);
     }
@@ -158,12 +158,12 @@ class CertificateRulesTest {
     void what_was_run_by_whoever_hung_up_is_tried_often_for_a_while_and_nothing_else() {
         hearRun(7, KEY, 5, ONE);
         hearRun(8, OTHER_KEY, 6, TWO);
-        node.protocol.claim(1, KEY);
-        node.protocol.claim(2, OTHER_KEY);
+        node.claim(1, KEY);
+        node.claim(2, OTHER_KEY);
         node.got();
         long hungUpAt = node.now;
 
-        node.protocol.hungUp(ONE.run(), node.now);
+        node.on(new Event.HungUp(ONE.run()));
 
         List<Long> tries = new ArrayList<>();
         for (long end = node.now + LEASE.nanos(); node.now < end; ) {
@@ -185,9 +185,9 @@ class CertificateRulesTest {
     @Test
     void what_somebody_runs_again_is_not_tried_often_any_more() {
         hearRun(7, KEY, 5, ONE);
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got();
-        node.protocol.hungUp(ONE.run(), node.now);
+        node.on(new Event.HungUp(ONE.run()));
         node.got();
 
         hearRun(8, KEY, 6, TWO);
@@ -200,25 +200,25 @@ class CertificateRulesTest {
     @Test
     void who_runs_what_is_wanted_is_named_and_nobody_else() {
         hearRun(7, KEY, 5, ONE);
-        assertThat(node.protocol.takeRunners()).isEmpty();
+        assertThat(node.takeRunners()).isEmpty();
 
-        node.protocol.claim(1, KEY);
-        assertThat(node.protocol.takeRunners()).contains(Set.of(ONE));
-        assertThat(node.protocol.takeRunners()).isEmpty();
+        node.claim(1, KEY);
+        assertThat(node.takeRunners()).contains(Set.of(ONE));
+        assertThat(node.takeRunners()).isEmpty();
 
         hearRun(8, KEY, 6, TWO);
-        assertThat(node.protocol.takeRunners()).contains(Set.of(TWO));
+        assertThat(node.takeRunners()).contains(Set.of(TWO));
         hearRun(9, KEY, 7, OWN);
-        assertThat(node.protocol.takeRunners()).as("not this process").contains(Set.of());
+        assertThat(node.takeRunners()).as("not this process").contains(Set.of());
         hearRun(8, KEY, 8, TWO);
-        node.protocol.withdraw(1);
-        assertThat(node.protocol.takeRunners()).contains(Set.of());
+        node.withdraw(1);
+        assertThat(node.takeRunners()).contains(Set.of());
     }
 
     @Test
     void run_says_who_could_be_asked_but_not_of_what_may_outlive_its_process() {
-        node.protocol.claim(1, KEY, true);
-        node.protocol.claim(2, OTHER_KEY, false);
+        node.claim(1, KEY, true);
+        node.claim(2, OTHER_KEY, false);
         node.gotAll();
         node.marked();
         node.pass(LEASE.settle());
@@ -292,9 +292,9 @@ class CertificateRulesTest {
 
     @Test
     void what_is_given_back_is_not_told_again() {
-        Notice.Startable startable = node.startable(1, KEY, 5);
+        Action.Start startable = node.startable(1, KEY, 5);
         node.hear(7, "ask");
-        node.protocol.release(startable.hold());
+        node.release(startable.hold());
 
         assertThat(node.next()).isInstanceOf(Request.Clean.class);
         node.cleaned();
@@ -310,13 +310,13 @@ class CertificateRulesTest {
         node.take(Request.Run.class);
         node.answer(new Reply.Did(Set.of()));
 
-        assertThat(node.the(Notice.Lost.class).why()).isEqualTo(Loss.REVOKED);
+        assertThat(node.the(Action.Lose.class).why()).isEqualTo(Loss.REVOKED);
     }
 
     @Test
     void without_a_listener_nothing_is_asked_nor_said() {
         HandTurned deaf = HandTurned.connected();
-        assertThat(deaf.protocol.takeRunners()).isEmpty();
+        assertThat(deaf.takeRunners()).isEmpty();
         deaf.startable(1, KEY, 5);
         deaf.hear(7, "ask");
         assertThat(deaf.next()).isNull();

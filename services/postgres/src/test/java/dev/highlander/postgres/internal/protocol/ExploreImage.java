@@ -75,7 +75,7 @@ final class ExploreImage extends Image {
         rule(SKIP, "Conversation.lease", "Conversation.time", "Conversation.releaser", "Conversation.confirmed");
         rule(SKIP, "Conversation.texts");
         rule(SKIP, "SessionTrust.time", "SessionTrust.leaseNanos", "PostgresHold.releaser", "Granted.since");
-        rule(SKIP, "SingletonMachine.policy", "SingletonMachine.out");
+        rule(SKIP, "SingletonMachine.policy", "SingletonMachine.out", "PostgresProtocol.actions");
         rule(SKIP, "PostgresProtocol.announcement", "TellsTooEarly.by", "ExploreNode.backend");
         rule(DUE, "TrySchedule.lookAt");
         rule(NUMBER, "TrySchedule.nextLook", "PostgresProtocol.toldUpTo");

@@ -154,12 +154,11 @@ final class Fuzz {
     /** Anybody may say anything on the channel: it must not end a session, except by another lease. */
     private static void heard(String text) {
         PostgresProtocol protocol = new PostgresProtocol(Lease.DEFAULT, new LockId(7, 10_000, true), () -> 0.5);
-        protocol.claim(1, LockId.of(1));
-        protocol.connected(5, 0);
-        protocol.heard(6, text, 1);
+        protocol.on(new Event.Claim(1, LockId.of(1), true), 0);
+        protocol.on(new Event.Connected(5, null), 0);
         boolean otherLease = Message.parse(text) instanceof Message.Run run
                 && run.leaseMillis() != Lease.DEFAULT.length().toMillis();
-        boolean ended = protocol.takeNotices().stream().anyMatch(Notice.Distrusted.class::isInstance);
+        boolean ended = protocol.on(new Event.Heard(6, text), 1).stream().anyMatch(Action.Distrust.class::isInstance);
         if (ended != otherLease) {
             throw new AssertionError("The session " + (ended ? "ended" : "went on"));
         }

@@ -1,6 +1,8 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.postgres.Announcement;
 import dev.highlander.spi.Sent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A protocol stepped by hand: time stands still until it is turned, and the server says what the test lets it say. */
@@ -23,7 +26,8 @@ final class HandTurned {
 
     final PostgresProtocol protocol;
     long now = 5 * SECOND;
-    private final List<Notice> told = new ArrayList<>();
+    private final List<Action> told = new ArrayList<>();
+    private Set<Announcement> runners;
     private Request asked;
     private Sent sent;
     private long marks;
@@ -51,8 +55,7 @@ final class HandTurned {
     }
 
     void connectKeepingLedger(Lease ceiling) {
-        protocol.connected(BACKEND, now);
-        protocol.keepsLedger(ceiling, now);
+        on(new Event.Connected(BACKEND, ceiling));
         firstBeat();
     }
 
@@ -61,15 +64,58 @@ final class HandTurned {
     }
 
     void connect(int backend) {
-        protocol.connected(backend, now);
+        on(new Event.Connected(backend, null));
         firstBeat();
     }
 
     private void firstBeat() {
         take(Request.Beat.class);
         answer(new Reply.Checked(true));
-        protocol.takeNotices();
         told.clear();
+    }
+
+    void on(Event event) {
+        for (Action action : protocol.on(event, now)) {
+            if (action instanceof Action.Send send) {
+                asked = send.request();
+            } else if (action instanceof Action.Watch watch) {
+                runners = watch.runners();
+            } else {
+                told.add(action);
+            }
+        }
+    }
+
+    void claim(long claim, LockId lock) {
+        claim(claim, lock, true);
+    }
+
+    void claim(long claim, LockId lock, boolean diesWithProcess) {
+        on(new Event.Claim(claim, lock, diesWithProcess));
+    }
+
+    void withdraw(long claim) {
+        on(new Event.Withdraw(claim));
+    }
+
+    void release(long hold) {
+        on(new Event.Release(hold));
+    }
+
+    void close() {
+        on(new Event.Close());
+    }
+
+    void disconnected(Loss why) {
+        on(new Event.Disconnected(why));
+    }
+
+    /** Answers the checks and tries that are due. Returns the processes to watch, if they have changed since the last call. */
+    Optional<Set<Announcement>> takeRunners() {
+        answerRoutine();
+        Optional<Set<Announcement>> taken = Optional.ofNullable(runners);
+        runners = null;
+        return taken;
     }
 
     void turn(long nanos) {
@@ -81,9 +127,13 @@ final class HandTurned {
         long end = now + nanos;
         while (now < end) {
             now = isRoutine(next()) ? now : Math.min(end, asked == null ? Math.max(now + 1, protocol.wakeAt()) : end);
-            while (isRoutine(next())) {
-                answer(asked instanceof Request.Beat ? new Reply.Checked(true) : gotNothing());
-            }
+            answerRoutine();
+        }
+    }
+
+    private void answerRoutine() {
+        while (isRoutine(next())) {
+            answer(asked instanceof Request.Beat ? new Reply.Checked(true) : gotNothing());
         }
     }
 
@@ -102,7 +152,7 @@ final class HandTurned {
     /** What the protocol asks for now, checks included; null for nothing. */
     Request next() {
         if (asked == null) {
-            asked = protocol.next(now);
+            on(new Event.Ready());
             sent = new Sent(now, 0);
         }
         return asked;
@@ -121,7 +171,7 @@ final class HandTurned {
     void answer(Reply reply) {
         Request request = asked;
         asked = null;
-        protocol.reply(request, reply, sent, now);
+        on(new Event.Replied(request, reply, sent));
     }
 
     /** The answer is lost for good, and the session with it. */
@@ -130,7 +180,7 @@ final class HandTurned {
     }
 
     void hear(int sender, String payload) {
-        protocol.heard(sender, payload, now);
+        on(new Event.Heard(sender, payload));
     }
 
     void hearRun(int sender, LockId lock, long token) {
@@ -214,33 +264,33 @@ final class HandTurned {
     }
 
     /** Claims the key, is granted it, and has read up to its mark. */
-    Notice.Granted granted(long claim, LockId lock) {
-        protocol.claim(claim, lock);
+    Action.Grant granted(long claim, LockId lock) {
+        claim(claim, lock);
         got(lock);
         marked();
-        return the(Notice.Granted.class);
+        return the(Action.Grant.class);
     }
 
     /** Claims the key and waits until it may start. */
-    Notice.Startable startable(long claim, LockId lock, long token) {
-        Notice.Granted granted = granted(claim, lock);
+    Action.Start startable(long claim, LockId lock, long token) {
+        Action.Grant granted = granted(claim, lock);
         pass(granted.startNotBefore() - now);
         ran(token);
-        return the(Notice.Startable.class);
+        return the(Action.Start.class);
     }
 
     // What was told.
 
     /** What was told since this was last asked. */
-    List<Notice> told() {
-        told.addAll(protocol.takeNotices());
-        List<Notice> all = List.copyOf(told);
+    List<Action> told() {
+
+        List<Action> all = List.copyOf(told);
         told.clear();
         return all;
     }
 
-    /** The only notice of that kind among those told since this was last asked; checks that were confirmed don't count. */
-    <N extends Notice> N the(Class<N> kind) {
+    /** The only action of that kind among those told since this was last asked; checks that were confirmed don't count. */
+    <N extends Action> N the(Class<N> kind) {
         List<N> found = told().stream().filter(kind::isInstance).map(kind::cast).toList();
         if (found.size() != 1) {
             throw new AssertionError("expected one " + kind.getSimpleName() + " but got " + found);
@@ -250,6 +300,6 @@ final class HandTurned {
 
     /** Whether anything but confirmed checks was told since this was last asked. */
     boolean nothingTold() {
-        return told().stream().allMatch(Notice.Confirmed.class::isInstance);
+        return told().stream().allMatch(Action.Trust.class::isInstance);
     }
 }

@@ -60,17 +60,17 @@ class HostileMessagesTest {
         int distrusted = 0;
         for (int i = 0; i < 50_000; i++) {
             node.hear(8, random.nextBoolean() ? words(random) : bytes(random));
-            if (node.told().stream().anyMatch(Notice.Distrusted.class::isInstance)) {
+            if (node.told().stream().anyMatch(Action.Distrust.class::isInstance)) {
                 distrusted++; // it looked like a run under another lease
                 node.connect();
                 node.hearRun(7, KEY, 5);
             }
         }
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         node.marked();
 
-        assertThat(node.the(Notice.Granted.class).startNotBefore())
+        assertThat(node.the(Action.Grant.class).startNotBefore())
                 .as("backend 7's term was never said to be clean by backend 7")
                 .isGreaterThan(node.now);
         assertThat(distrusted).as("the words were close enough to matter").isPositive();
@@ -97,12 +97,12 @@ class HostileMessagesTest {
             })
     void nothing_that_is_not_exactly_clean_is_evidence(String said) {
         HandTurned node = HandTurned.connected();
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         node.hear(7, said);
         node.marked();
 
-        assertThat(node.the(Notice.Granted.class).startNotBefore()).isGreaterThan(node.now);
+        assertThat(node.the(Action.Grant.class).startNotBefore()).isGreaterThan(node.now);
     }
 
     /** No evidence costs a settle and nothing else, so forgetting is safe; but a run must never be forgotten for a clean. */
@@ -116,13 +116,13 @@ class HostileMessagesTest {
         LockId tooMany = LockId.of(999_999);
         node.hearClean(7, tooMany, 1);
         node.hearClean(7, KEY, 5);
-        node.protocol.claim(1, tooMany);
-        node.protocol.claim(2, KEY);
+        node.claim(1, tooMany);
+        node.claim(2, KEY);
         node.got(tooMany, KEY);
         node.marked();
 
-        for (Notice notice : node.told()) {
-            Notice.Granted granted = (Notice.Granted) notice;
+        for (Action notice : node.told()) {
+            Action.Grant granted = (Action.Grant) notice;
             assertThat(granted.startNotBefore() == node.now)
                     .as("%s", granted.lock())
                     .isEqualTo(granted.lock().equals(KEY));
@@ -132,7 +132,7 @@ class HostileMessagesTest {
     @Test
     void a_node_does_not_believe_anothers_mark_even_with_the_right_number() {
         HandTurned node = HandTurned.connected();
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         for (int sender = BACKEND - 5; sender < BACKEND + 5; sender++) {
             if (sender != BACKEND) {

@@ -32,7 +32,7 @@ final class NotNowTest {
     @Test
     void what_was_taken_is_kept_and_read_of_later() {
         HandTurned keeping = HandTurned.keepingLedger(LEASE);
-        keeping.protocol.claim(1, KEY);
+        keeping.claim(1, KEY);
         keeping.got(KEY);
         keeping.marked();
         keeping.take(Request.Read.class);
@@ -48,7 +48,7 @@ final class NotNowTest {
 
     @Test
     void what_was_to_begin_begins_later() {
-        Notice.Granted granted = node.granted(1, KEY);
+        Action.Grant granted = node.granted(1, KEY);
         node.pass(granted.startNotBefore() - node.now);
         node.take(Request.Begin.class);
         node.answer(NOT_NOW);
@@ -58,12 +58,12 @@ final class NotNowTest {
         awaitCheck();
 
         node.ran(7);
-        assertThat(node.the(Notice.Startable.class).token()).isEqualTo(7);
+        assertThat(node.the(Action.Start.class).token()).isEqualTo(7);
     }
 
     @Test
     void what_has_begun_starts_by_the_reply_to_a_later_run() {
-        Notice.Granted granted = node.granted(1, KEY);
+        Action.Grant granted = node.granted(1, KEY);
         node.pass(granted.startNotBefore() - node.now);
         node.began(7);
         node.take(Request.Run.class);
@@ -74,31 +74,31 @@ final class NotNowTest {
 
         assertThat(node.take(Request.Run.class).terms()).containsExactly(new Request.Term(KEY, 7));
         node.answer(new Reply.Did(Set.of(KEY)));
-        assertThat(node.the(Notice.Startable.class).token()).isEqualTo(7);
+        assertThat(node.the(Action.Start.class).token()).isEqualTo(7);
     }
 
     /** Nothing was said of it, but a ledger may have it. */
     @Test
     void what_has_begun_and_is_given_up_is_clean() {
-        Notice.Granted granted = node.granted(1, KEY);
+        Action.Grant granted = node.granted(1, KEY);
         node.pass(granted.startNotBefore() - node.now);
         node.began(7);
         node.take(Request.Run.class);
         node.answer(NOT_NOW);
 
-        node.protocol.release(granted.hold());
+        node.release(granted.hold());
 
         assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.Term(KEY, 7));
     }
 
     @Test
     void what_is_given_up_meanwhile_is_given_back_at_once() {
-        Notice.Granted granted = node.granted(1, KEY);
+        Action.Grant granted = node.granted(1, KEY);
         node.pass(granted.startNotBefore() - node.now);
         node.take(Request.Begin.class);
         node.answer(NOT_NOW);
 
-        node.protocol.release(granted.hold());
+        node.release(granted.hold());
 
         node.unlocked();
         assertThat(node.next()).as("a try").isNull();
@@ -146,13 +146,13 @@ final class NotNowTest {
 
     @Test
     void a_new_session_begins_anew() {
-        node.protocol.claim(1, KEY);
-        Notice.Granted granted = node.granted(1, KEY);
+        node.claim(1, KEY);
+        Action.Grant granted = node.granted(1, KEY);
         node.pass(LEASE.settle());
         node.take(Request.Begin.class);
         node.answer(NOT_NOW);
-        node.protocol.disconnected(Loss.DISCONNECTED);
-        node.protocol.release(granted.hold());
+        node.disconnected(Loss.DISCONNECTED);
+        node.release(granted.hold());
 
         node.turn(SECOND);
         node.connect();

@@ -31,18 +31,18 @@ class PostgresProtocolLedgerTest {
     }
 
     private long settleAfter(LedgerView ledger) {
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         long granted = node.now;
         node.turn(HandTurned.MILLI);
         node.marked(ledger);
-        return node.the(Notice.Granted.class).startNotBefore() - granted;
+        return node.the(Action.Grant.class).startNotBefore() - granted;
     }
 
     @Test
     void the_ledger_is_read_of_what_was_granted_after_it_was_granted() {
-        node.protocol.claim(1, KEY);
-        node.protocol.claim(2, OTHER_KEY);
+        node.claim(1, KEY);
+        node.claim(2, OTHER_KEY);
         assertThat(node.next()).isInstanceOf(Request.Try.class);
         node.got(KEY);
 
@@ -87,7 +87,7 @@ class PostgresProtocolLedgerTest {
     void what_was_heard_is_evidence_so_the_ledger_is_not_read() {
         node.hearRun(7, KEY, 5);
         node.hearClean(7, KEY, 5);
-        Notice.Granted granted = node.granted(1, KEY);
+        Action.Grant granted = node.granted(1, KEY);
 
         assertThat(granted.startNotBefore()).isEqualTo(node.now);
         assertThat(node.next()).isInstanceOf(Request.Begin.class);
@@ -95,10 +95,10 @@ class PostgresProtocolLedgerTest {
 
     @Test
     void what_is_given_up_before_the_ledger_is_read_only_unlocks() {
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         node.marked();
-        node.protocol.withdraw(1);
+        node.withdraw(1);
 
         node.unlocked();
         assertThat(node.nothingTold()).isTrue();
@@ -117,28 +117,28 @@ class PostgresProtocolLedgerTest {
         HandTurned without = HandTurned.connected();
         without.hear(7, "run " + KEY.wire() + " 5 2000");
 
-        assertThat(without.the(Notice.Distrusted.class).why().code()).isEqualTo("LEASE_DIFFERS");
+        assertThat(without.the(Action.Distrust.class).why().code()).isEqualTo("LEASE_DIFFERS");
     }
 
     @Test
     void what_an_earlier_session_read_is_worth_nothing() {
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         node.marked();
         node.take(Request.Read.class);
         node.loseAnswer();
-        node.protocol.disconnected(Loss.DISCONNECTED);
+        node.disconnected(Loss.DISCONNECTED);
         node.connectKeepingLedger(CEILING);
         node.got(KEY);
         assertThat(node.nothingTold()).isTrue();
 
         node.marked(says(Outcome.HELD, HERE));
-        assertThat(node.the(Notice.Granted.class).startNotBefore()).isEqualTo(node.now + SHORT.settle());
+        assertThat(node.the(Action.Grant.class).startNotBefore()).isEqualTo(node.now + SHORT.settle());
     }
 
     @Test
     void an_answer_that_is_not_from_the_ledger_is_none() {
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         node.marked();
         node.take(Request.Read.class);
@@ -148,19 +148,18 @@ class PostgresProtocolLedgerTest {
 
     @Test
     void a_server_in_recovery_is_distrusted() {
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         node.marked();
         node.take(Request.Read.class);
         node.answer(new Reply.Checked(false));
 
-        assertThat(node.the(Notice.Distrusted.class).why().code()).isEqualTo("IN_RECOVERY");
+        assertThat(node.the(Action.Distrust.class).why().code()).isEqualTo("IN_RECOVERY");
     }
 
     @Test
     void only_so_many_locks_are_read_of_at_a_time() {
-        LongStream.range(0, 2 * PostgresProtocol.BATCH + 1)
-                .forEach(number -> node.protocol.claim(number, LockId.of(number)));
+        LongStream.range(0, 2 * PostgresProtocol.BATCH + 1).forEach(number -> node.claim(number, LockId.of(number)));
         for (int size : new int[] {PostgresProtocol.BATCH, PostgresProtocol.BATCH, 1}) {
             node.gotAll();
             node.marked();
@@ -186,7 +185,7 @@ class PostgresProtocolLedgerTest {
     @Test
     void each_session_counts_from_its_own_beginning() {
         node.pass(CEILING.settle() - 1);
-        node.protocol.disconnected(Loss.DISCONNECTED);
+        node.disconnected(Loss.DISCONNECTED);
         node.connectKeepingLedger(CEILING);
         node.pass(CEILING.settle() - 1);
         assertThat(node.next()).isNull();
@@ -197,7 +196,7 @@ class PostgresProtocolLedgerTest {
 
     @Test
     void a_session_without_a_ledger_opens_nothing() {
-        node.protocol.disconnected(Loss.DISCONNECTED);
+        node.disconnected(Loss.DISCONNECTED);
         node.connect();
         node.pass(3 * CEILING.settle());
 

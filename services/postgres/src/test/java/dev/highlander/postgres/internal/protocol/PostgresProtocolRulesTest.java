@@ -24,11 +24,11 @@ class PostgresProtocolRulesTest {
 
     /** Tells whether the key, granted after {@code said} was heard, may start at once. */
     private boolean startsAtOnceAfter(String said) {
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
         node.got(KEY);
         hear(said);
         node.marked();
-        return node.the(Notice.Granted.class).startNotBefore() == node.now;
+        return node.the(Action.Grant.class).startNotBefore() == node.now;
     }
 
     /** Reads {@code "7 run 5, 7 clean 5"}: the backend, the word, and the token if there is one; {@code *} is another key. */
@@ -50,12 +50,12 @@ class PostgresProtocolRulesTest {
     class Rule1MarkerAndEvidence {
         @Test
         void nobody_is_told_of_a_grant_before_its_mark_is_heard() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got(KEY);
             assertThat(node.nothingTold()).isTrue();
 
             node.marked();
-            assertThat(node.the(Notice.Granted.class).claim()).isEqualTo(1);
+            assertThat(node.the(Action.Grant.class).claim()).isEqualTo(1);
         }
 
         @ParameterizedTest
@@ -103,7 +103,7 @@ class PostgresProtocolRulesTest {
 
         @Test
         void a_mark_with_another_number_is_not_the_mark() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got(KEY);
             node.hear(BACKEND, "mark " + (node.mark() + 1));
             node.hear(BACKEND, "mark " + (node.mark() - 1));
@@ -113,7 +113,7 @@ class PostgresProtocolRulesTest {
 
         @Test
         void a_mark_that_another_backend_sent_is_not_the_mark() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got(KEY);
             node.hear(BACKEND + 1, "mark " + node.mark());
 
@@ -122,9 +122,9 @@ class PostgresProtocolRulesTest {
 
         @Test
         void nothing_else_is_tried_before_the_mark_is_heard() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got(KEY);
-            node.protocol.claim(2, OTHER_KEY);
+            node.claim(2, OTHER_KEY);
             assertThat(node.next()).isNull();
 
             node.marked();
@@ -134,7 +134,7 @@ class PostgresProtocolRulesTest {
         @Test
         void what_an_earlier_session_heard_is_worth_nothing() {
             hear("7 run 5, 7 clean 5");
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
             node.connect();
 
             assertThat(startsAtOnceAfter("")).isFalse();
@@ -142,9 +142,9 @@ class PostgresProtocolRulesTest {
 
         @Test
         void a_grant_of_an_earlier_session_is_forgotten() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got(KEY);
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
             node.connect();
             node.marked();
 
@@ -154,7 +154,7 @@ class PostgresProtocolRulesTest {
 
         @Test
         void what_is_heard_without_a_session_is_worth_nothing() {
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
             hear("7 run 5, 7 clean 5");
             node.connect();
 
@@ -164,9 +164,9 @@ class PostgresProtocolRulesTest {
         @Test
         void a_term_given_up_before_it_ran_leaves_the_evidence_as_it_was() {
             hear("7 run 5, 7 clean 5");
-            Notice.Granted first = node.granted(1, KEY);
-            node.protocol.withdraw(1);
-            node.protocol.release(first.hold());
+            Action.Grant first = node.granted(1, KEY);
+            node.withdraw(1);
+            node.release(first.hold());
             node.unlocked();
 
             assertThat(startsAtOnceAfter("")).isTrue();
@@ -174,7 +174,7 @@ class PostgresProtocolRulesTest {
 
         @Test
         void a_mark_that_is_not_heard_ends_the_session() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got(KEY);
             node.turn(LEASE.replyLimit());
             assertThat(node.next()).isInstanceOf(Request.Beat.class);
@@ -184,7 +184,7 @@ class PostgresProtocolRulesTest {
 
             node.turn(1);
             assertThat(node.next()).isNull();
-            assertThat(node.the(Notice.Distrusted.class).why().code()).isEqualTo("DEAF");
+            assertThat(node.the(Action.Distrust.class).why().code()).isEqualTo("DEAF");
         }
     }
 
@@ -200,7 +200,7 @@ class PostgresProtocolRulesTest {
 
         @Test
         void a_term_begins_after_the_settle_without_evidence_and_not_before() {
-            Notice.Granted granted = node.granted(1, KEY);
+            Action.Grant granted = node.granted(1, KEY);
             assertThat(granted.startNotBefore()).isEqualTo(node.now + LEASE.settle());
             node.pass(LEASE.settle() - 1);
             assertThat(node.next()).isNull();
@@ -213,7 +213,7 @@ class PostgresProtocolRulesTest {
         @Test
         void only_the_reply_to_run_makes_a_hold_startable() {
             hear("7 run 5, 7 clean 5");
-            Notice.Granted granted = node.granted(1, KEY);
+            Action.Grant granted = node.granted(1, KEY);
             node.began(6);
             assertThat(node.nothingTold()).as("what has begun").isTrue();
             node.take(Request.Run.class);
@@ -221,19 +221,19 @@ class PostgresProtocolRulesTest {
             assertThat(node.nothingTold()).isTrue();
 
             node.answer(new Reply.Did(Set.of(KEY)));
-            assertThat(node.told()).containsExactly(new Notice.Startable(granted.hold(), 6));
+            assertThat(node.told()).containsExactly(new Action.Start(granted.hold(), 6));
         }
 
         @Test
         void a_run_whose_reply_is_lost_makes_nothing_startable() {
             hear("7 run 5, 7 clean 5");
-            Notice.Granted granted = node.granted(1, KEY);
+            Action.Grant granted = node.granted(1, KEY);
             node.began(6);
             node.take(Request.Run.class);
             node.loseAnswer();
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
 
-            assertThat(node.told()).containsExactly(new Notice.Lost(granted.hold(), Loss.DISCONNECTED));
+            assertThat(node.told()).containsExactly(new Action.Lose(granted.hold(), Loss.DISCONNECTED));
         }
 
         @Test
@@ -250,8 +250,8 @@ class PostgresProtocolRulesTest {
     class Rule3Clean {
         @Test
         void a_term_that_ran_says_clean_with_its_token_and_is_given_back_by_that() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
             assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.Term(KEY, 5));
 
             node.answer(new Reply.Did(Set.of(KEY)));
@@ -261,15 +261,15 @@ class PostgresProtocolRulesTest {
         @Test
         void nothing_is_said_before_the_claimant_gives_up() {
             node.startable(1, KEY, 5);
-            node.protocol.withdraw(1);
+            node.withdraw(1);
 
             assertThat(node.next()).isNull();
         }
 
         @Test
         void a_hold_given_up_while_settling_only_unlocks() {
-            Notice.Granted granted = node.granted(1, KEY);
-            node.protocol.release(granted.hold());
+            Action.Grant granted = node.granted(1, KEY);
+            node.release(granted.hold());
 
             assertThat(node.take(Request.Unlock.class).locks()).containsExactly(KEY);
         }
@@ -277,8 +277,8 @@ class PostgresProtocolRulesTest {
         @Test
         void a_hold_given_up_with_evidence_but_before_run_only_unlocks() {
             hear("7 run 5, 7 clean 5");
-            Notice.Granted granted = node.granted(1, KEY);
-            node.protocol.release(granted.hold());
+            Action.Grant granted = node.granted(1, KEY);
+            node.release(granted.hold());
 
             assertThat(node.take(Request.Unlock.class).locks()).containsExactly(KEY);
         }
@@ -286,10 +286,10 @@ class PostgresProtocolRulesTest {
         @Test
         void a_hold_given_up_while_run_is_out_says_clean_and_is_never_startable() {
             hear("7 run 5, 7 clean 5");
-            Notice.Granted granted = node.granted(1, KEY);
+            Action.Grant granted = node.granted(1, KEY);
             node.began(6);
             node.take(Request.Run.class);
-            node.protocol.release(granted.hold());
+            node.release(granted.hold());
             node.answer(new Reply.Did(Set.of(KEY)));
 
             assertThat(node.nothingTold()).isTrue();
@@ -298,8 +298,8 @@ class PostgresProtocolRulesTest {
 
         @Test
         void nothing_starts_under_a_hold_after_its_clean() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
             node.cleaned();
             node.pass(2 * LEASE.settle());
 
@@ -308,11 +308,11 @@ class PostgresProtocolRulesTest {
 
         @Test
         void after_a_reconnect_nothing_is_said_of_the_earlier_term() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            Action.Start term = node.startable(1, KEY, 5);
+            node.disconnected(Loss.DISCONNECTED);
             node.connect();
-            node.protocol.withdraw(1);
-            node.protocol.release(term.hold());
+            node.withdraw(1);
+            node.release(term.hold());
 
             assertThat(node.next()).isNull();
         }
@@ -323,35 +323,35 @@ class PostgresProtocolRulesTest {
         @Test
         void a_term_that_did_not_begin_ends_the_session() {
             hear("7 run 5, 7 clean 5");
-            Notice.Granted granted = node.granted(1, KEY);
+            Action.Grant granted = node.granted(1, KEY);
             node.take(Request.Begin.class);
             node.answer(new Reply.Began(Map.of()));
 
             assertThat(node.told())
                     .containsExactly(
-                            new Notice.Lost(granted.hold(), Loss.REVOKED),
-                            new Notice.Distrusted(ProtocolProblems.lockGone()));
+                            new Action.Lose(granted.hold(), Loss.REVOKED),
+                            new Action.Distrust(ProtocolProblems.lockGone()));
         }
 
         @Test
         void a_run_that_said_nothing_ends_the_session() {
             hear("7 run 5, 7 clean 5");
-            Notice.Granted granted = node.granted(1, KEY);
+            Action.Grant granted = node.granted(1, KEY);
             node.began(6);
             node.take(Request.Run.class);
             node.answer(new Reply.Did(Set.of()));
 
             assertThat(node.told())
                     .containsExactly(
-                            new Notice.Lost(granted.hold(), Loss.REVOKED),
-                            new Notice.Distrusted(ProtocolProblems.lockGone()));
+                            new Action.Lose(granted.hold(), Loss.REVOKED),
+                            new Action.Distrust(ProtocolProblems.lockGone()));
         }
 
         @Test
         void a_run_that_was_said_for_some_ends_the_session_for_all() {
             hear("7 run 5, 7 clean 5, 7 run* 5, 7 clean* 5");
-            node.protocol.claim(1, KEY);
-            node.protocol.claim(2, OTHER_KEY);
+            node.claim(1, KEY);
+            node.claim(2, OTHER_KEY);
             node.got(KEY, OTHER_KEY);
             node.marked();
             node.told();
@@ -361,29 +361,29 @@ class PostgresProtocolRulesTest {
 
             assertThat(node.told())
                     .hasSize(3)
-                    .noneMatch(Notice.Startable.class::isInstance)
-                    .contains(new Notice.Distrusted(ProtocolProblems.lockGone()));
+                    .noneMatch(Action.Start.class::isInstance)
+                    .contains(new Action.Distrust(ProtocolProblems.lockGone()));
         }
 
         @Test
         void a_clean_that_said_nothing_ends_the_session() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
             node.take(Request.Clean.class);
             node.answer(new Reply.Did(Set.of()));
 
-            assertThat(node.told()).containsExactly(new Notice.Distrusted(ProtocolProblems.lockGone()));
+            assertThat(node.told()).containsExactly(new Action.Distrust(ProtocolProblems.lockGone()));
             assertThat(node.next()).isNull();
         }
 
         @Test
         void an_unlock_of_what_is_not_held_ends_the_session() {
-            Notice.Granted granted = node.granted(1, KEY);
-            node.protocol.release(granted.hold());
+            Action.Grant granted = node.granted(1, KEY);
+            node.release(granted.hold());
             node.take(Request.Unlock.class);
             node.answer(new Reply.Did(Set.of()));
 
-            assertThat(node.told()).containsExactly(new Notice.Distrusted(ProtocolProblems.lockGone()));
+            assertThat(node.told()).containsExactly(new Action.Distrust(ProtocolProblems.lockGone()));
         }
     }
 
@@ -391,7 +391,7 @@ class PostgresProtocolRulesTest {
     class Rule5Settle {
         @Test
         void it_counts_from_the_receipt_of_the_grants_reply() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.take(Request.Try.class);
             node.turn(700 * MILLI);
             long received = node.now;
@@ -399,7 +399,7 @@ class PostgresProtocolRulesTest {
             node.turn(300 * MILLI);
             node.marked();
 
-            assertThat(node.the(Notice.Granted.class).startNotBefore()).isEqualTo(received + LEASE.settle());
+            assertThat(node.the(Action.Grant.class).startNotBefore()).isEqualTo(received + LEASE.settle());
         }
 
         @Test
@@ -411,40 +411,40 @@ class PostgresProtocolRulesTest {
         void it_is_never_carried_over_to_another_session() {
             node.granted(1, KEY);
             node.pass(LEASE.settle() - SECOND);
-            node.protocol.disconnected(Loss.DISCONNECTED);
-            long hold = node.the(Notice.Lost.class).hold();
-            node.protocol.release(hold);
+            node.disconnected(Loss.DISCONNECTED);
+            long hold = node.the(Action.Lose.class).hold();
+            node.release(hold);
             node.connect();
             node.got(KEY);
             node.marked();
 
-            assertThat(node.the(Notice.Granted.class).startNotBefore()).isEqualTo(node.now + LEASE.settle());
+            assertThat(node.the(Action.Grant.class).startNotBefore()).isEqualTo(node.now + LEASE.settle());
         }
 
         @Test
         void it_is_never_carried_over_to_another_hold() {
-            Notice.Granted first = node.granted(1, KEY);
+            Action.Grant first = node.granted(1, KEY);
             node.pass(LEASE.settle() - SECOND);
-            node.protocol.release(first.hold());
+            node.release(first.hold());
             node.unlocked();
             node.got(KEY);
             node.marked();
 
-            assertThat(node.the(Notice.Granted.class).startNotBefore()).isEqualTo(node.now + LEASE.settle());
+            assertThat(node.the(Action.Grant.class).startNotBefore()).isEqualTo(node.now + LEASE.settle());
         }
 
         @Test
         void each_hold_has_its_own() {
-            node.protocol.claim(1, KEY);
-            node.protocol.claim(2, OTHER_KEY);
+            node.claim(1, KEY);
+            node.claim(2, OTHER_KEY);
             node.got(KEY);
             node.marked();
-            Notice.Granted first = node.the(Notice.Granted.class);
+            Action.Grant first = node.the(Action.Grant.class);
             node.pass(2 * SECOND);
             node.hearFree(7, OTHER_KEY);
             node.got(OTHER_KEY);
             node.marked();
-            Notice.Granted second = node.the(Notice.Granted.class);
+            Action.Grant second = node.the(Action.Grant.class);
             assertThat(second.startNotBefore() - first.startNotBefore()).isEqualTo(2 * SECOND);
 
             node.pass(first.startNotBefore() - node.now);
@@ -463,12 +463,12 @@ class PostgresProtocolRulesTest {
             node.turn(SECOND);
             node.answer(new Reply.Checked(true));
 
-            assertThat(node.told()).containsExactly(new Notice.Confirmed(new Sent(sent, 0)));
+            assertThat(node.told()).containsExactly(new Action.Trust(new Sent(sent, 0)));
         }
 
         @Test
         void of_a_grant_it_counts_from_the_sending_of_the_try() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             long sent = node.now;
             node.take(Request.Try.class);
             node.turn(500 * MILLI);
@@ -476,7 +476,7 @@ class PostgresProtocolRulesTest {
             node.turn(500 * MILLI);
             node.marked();
 
-            assertThat(node.the(Notice.Granted.class).sent()).isEqualTo(new Sent(sent, 0));
+            assertThat(node.the(Action.Grant.class).sent()).isEqualTo(new Sent(sent, 0));
         }
 
         @Test
@@ -484,23 +484,23 @@ class PostgresProtocolRulesTest {
             node.granted(1, KEY);
             node.pass(LEASE.settle());
 
-            List<Notice> told = node.told();
-            assertThat(told).hasSizeBetween(5, 7).allMatch(Notice.Confirmed.class::isInstance);
-            Notice.Confirmed last = (Notice.Confirmed) told.get(told.size() - 1);
+            List<Action> told = node.told();
+            assertThat(told).hasSizeBetween(5, 7).allMatch(Action.Trust.class::isInstance);
+            Action.Trust last = (Action.Trust) told.get(told.size() - 1);
             assertThat(node.now - last.sent().at()).isLessThanOrEqualTo(LEASE.heartbeat());
         }
 
         @Test
         void a_check_that_fails_ends_the_session() {
-            Notice.Startable term = node.startable(1, KEY, 5);
+            Action.Start term = node.startable(1, KEY, 5);
             node.turn(LEASE.heartbeat());
             node.take(Request.Beat.class);
             node.answer(new Reply.Checked(false));
 
             assertThat(node.told())
                     .containsExactly(
-                            new Notice.Lost(term.hold(), Loss.REVOKED),
-                            new Notice.Distrusted(ProtocolProblems.lockGone()));
+                            new Action.Lose(term.hold(), Loss.REVOKED),
+                            new Action.Distrust(ProtocolProblems.lockGone()));
         }
 
         @Test
@@ -508,7 +508,7 @@ class PostgresProtocolRulesTest {
             node.startable(1, KEY, 5);
             node.turn(LEASE.heartbeat());
             node.take(Request.Beat.class);
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
             node.told();
             node.answer(new Reply.Checked(true));
 

@@ -40,17 +40,17 @@ class PostgresProtocolTest {
     class Withdrawal {
         @Test
         void before_any_try_nothing_is_tried() {
-            node.protocol.claim(1, KEY);
-            node.protocol.withdraw(1);
+            node.claim(1, KEY);
+            node.withdraw(1);
 
             assertThat(node.next()).isNull();
         }
 
         @Test
         void during_the_try_the_grant_is_released_unseen() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.take(Request.Try.class);
-            node.protocol.withdraw(1);
+            node.withdraw(1);
             node.answer(node.got(Set.of(KEY)));
             node.marked();
 
@@ -61,9 +61,9 @@ class PostgresProtocolTest {
 
         @Test
         void before_the_mark_the_grant_is_released_unseen() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got(KEY);
-            node.protocol.withdraw(1);
+            node.withdraw(1);
 
             node.unlocked();
             assertThat(node.told()).isEmpty();
@@ -71,11 +71,11 @@ class PostgresProtocolTest {
 
         @Test
         void of_a_grant_that_was_told_leaves_it_granted_until_it_is_released() {
-            Notice.Granted granted = node.granted(1, KEY);
-            node.protocol.withdraw(1);
+            Action.Grant granted = node.granted(1, KEY);
+            node.withdraw(1);
             assertThat(node.next()).isNull();
 
-            node.protocol.release(granted.hold());
+            node.release(granted.hold());
             node.unlocked();
             node.pass(5 * SECOND);
             assertThat(node.nothingTold()).as("the claim is gone").isTrue();
@@ -83,11 +83,11 @@ class PostgresProtocolTest {
 
         @Test
         void is_idempotent_and_of_an_unknown_claim_nothing() {
-            node.protocol.claim(1, KEY);
-            node.protocol.withdraw(1);
-            node.protocol.withdraw(1);
-            node.protocol.withdraw(99);
-            node.protocol.release(99);
+            node.claim(1, KEY);
+            node.withdraw(1);
+            node.withdraw(1);
+            node.withdraw(99);
+            node.release(99);
 
             assertThat(node.next()).isNull();
         }
@@ -95,9 +95,9 @@ class PostgresProtocolTest {
         @Test
         void without_a_session_is_remembered_when_there_is_one() {
             HandTurned offline = new HandTurned();
-            offline.protocol.claim(1, KEY);
-            offline.protocol.claim(2, OTHER_KEY);
-            offline.protocol.withdraw(1);
+            offline.claim(1, KEY);
+            offline.claim(2, OTHER_KEY);
+            offline.withdraw(1);
             offline.connect();
 
             assertThat(offline.take(Request.Try.class).locks()).containsExactly(OTHER_KEY);
@@ -108,8 +108,8 @@ class PostgresProtocolTest {
     class Release {
         @Test
         void ends_with_the_lock_given_back_and_the_claim_still_queued() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
             node.cleaned();
 
             node.got(KEY);
@@ -121,22 +121,22 @@ class PostgresProtocolTest {
 
         @Test
         void twice_is_once() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
+            node.release(term.hold());
             node.cleaned();
-            node.protocol.release(term.hold());
+            node.release(term.hold());
 
             assertThat(node.take(Request.Try.class).locks()).containsExactly(KEY);
         }
 
         @Test
         void while_clean_is_out_changes_nothing() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
             node.take(Request.Clean.class);
-            node.protocol.release(term.hold());
-            node.protocol.withdraw(1);
+            node.release(term.hold());
+            node.withdraw(1);
             node.answer(new Reply.Did(Set.of(KEY)));
 
             assertThat(node.next()).isNull();
@@ -146,10 +146,10 @@ class PostgresProtocolTest {
         void comes_before_new_tries_and_runs() {
             node.hearRun(7, OTHER_KEY, 4);
             node.hearClean(7, OTHER_KEY, 4);
-            Notice.Startable term = node.startable(1, KEY, 5);
+            Action.Start term = node.startable(1, KEY, 5);
             node.granted(2, OTHER_KEY);
-            node.protocol.claim(3, LockId.of(44));
-            node.protocol.release(term.hold());
+            node.claim(3, LockId.of(44));
+            node.release(term.hold());
 
             node.cleaned();
             assertThat(node.next()).isInstanceOf(Request.Begin.class);
@@ -160,35 +160,35 @@ class PostgresProtocolTest {
     class TheLossOfASession {
         @Test
         void is_told_to_everyone_who_was_told_of_a_grant_and_has_not_given_it_up() {
-            Notice.Startable running = node.startable(1, KEY, 5);
-            Notice.Granted settling = node.granted(2, OTHER_KEY);
-            node.protocol.claim(3, LockId.of(44));
+            Action.Start running = node.startable(1, KEY, 5);
+            Action.Grant settling = node.granted(2, OTHER_KEY);
+            node.claim(3, LockId.of(44));
             node.got(LockId.of(44));
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
 
             assertThat(node.told())
                     .containsExactlyInAnyOrder(
-                            new Notice.Lost(running.hold(), Loss.DISCONNECTED),
-                            new Notice.Lost(settling.hold(), Loss.DISCONNECTED));
+                            new Action.Lose(running.hold(), Loss.DISCONNECTED),
+                            new Action.Lose(settling.hold(), Loss.DISCONNECTED));
         }
 
         @Test
         void is_told_once() {
             node.startable(1, KEY, 5);
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
             node.told();
-            node.protocol.disconnected(Loss.REVOKED);
+            node.disconnected(Loss.REVOKED);
             node.connect();
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
 
             assertThat(node.nothingTold()).isTrue();
         }
 
         @Test
         void is_not_told_to_who_has_given_up() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
+            node.disconnected(Loss.DISCONNECTED);
             assertThat(node.told()).isEmpty();
 
             node.connect();
@@ -197,21 +197,21 @@ class PostgresProtocolTest {
 
         @Test
         void keeps_the_key_from_being_tried_until_its_loser_has_released() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            Action.Start term = node.startable(1, KEY, 5);
+            node.disconnected(Loss.DISCONNECTED);
             node.connect();
-            node.protocol.claim(2, KEY);
+            node.claim(2, KEY);
             assertThat(node.next()).as("its child may still run").isNull();
 
-            node.protocol.release(term.hold());
+            node.release(term.hold());
             assertThat(node.take(Request.Try.class).locks()).containsExactly(KEY);
         }
 
         @Test
         void is_not_in_the_digest_of_the_next_session() {
             node.startable(1, KEY, 5);
-            node.protocol.disconnected(Loss.DISCONNECTED);
-            node.protocol.connected(BACKEND, node.now);
+            node.disconnected(Loss.DISCONNECTED);
+            node.on(new Event.Connected(BACKEND, null));
 
             assertThat(node.take(Request.Beat.class).digest()).isEqualTo(digestOf());
         }
@@ -219,25 +219,25 @@ class PostgresProtocolTest {
         @Test
         void on_a_standby_is_revocation() {
             node.startable(1, KEY, 5);
-            node.protocol.claim(2, OTHER_KEY);
+            node.claim(2, OTHER_KEY);
             node.take(Request.Try.class);
             node.answer(new Reply.Got(Set.of(OTHER_KEY), false, 0));
 
-            List<Notice> told = node.told();
-            assertThat(told).hasSize(2).contains(new Notice.Distrusted(ProtocolProblems.inRecovery()));
-            assertThat(((Notice.Lost) told.get(0)).why()).isEqualTo(Loss.REVOKED);
+            List<Action> told = node.told();
+            assertThat(told).hasSize(2).contains(new Action.Distrust(ProtocolProblems.inRecovery()));
+            assertThat(((Action.Lose) told.get(0)).why()).isEqualTo(Loss.REVOKED);
             assertThat(node.next()).isNull();
         }
 
         @Test
         void comes_with_another_lease_in_the_namespace() {
-            Notice.Startable term = node.startable(1, KEY, 5);
+            Action.Start term = node.startable(1, KEY, 5);
             node.hear(7, "run " + OTHER_KEY.wire() + " 9 9999");
 
             assertThat(node.told())
                     .containsExactly(
-                            new Notice.Lost(term.hold(), Loss.REVOKED),
-                            new Notice.Distrusted(ProtocolProblems.leaseDiffers(LEASE, 9999)));
+                            new Action.Lose(term.hold(), Loss.REVOKED),
+                            new Action.Distrust(ProtocolProblems.leaseDiffers(LEASE, 9999)));
             assertThat(node.next()).isNull();
         }
     }
@@ -247,27 +247,27 @@ class PostgresProtocolTest {
     class TwoClaimsOfOneKey {
         @Test
         void are_tried_as_one_and_granted_to_the_first() {
-            node.protocol.claim(1, KEY);
-            node.protocol.claim(2, KEY);
+            node.claim(1, KEY);
+            node.claim(2, KEY);
             node.got(KEY);
             node.marked();
 
-            assertThat(node.the(Notice.Granted.class).claim()).isEqualTo(1);
+            assertThat(node.the(Action.Grant.class).claim()).isEqualTo(1);
             node.pass(5 * SECOND);
             assertThat(node.nothingTold()).isTrue();
         }
 
         @Test
         void take_turns() {
-            node.protocol.claim(1, KEY);
-            node.protocol.claim(2, KEY);
+            node.claim(1, KEY);
+            node.claim(2, KEY);
             List<Long> turns = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 node.got(KEY);
                 node.marked();
-                Notice.Granted granted = node.the(Notice.Granted.class);
+                Action.Grant granted = node.the(Action.Grant.class);
                 turns.add(granted.claim());
-                node.protocol.release(granted.hold());
+                node.release(granted.hold());
                 node.unlocked();
             }
 
@@ -276,16 +276,16 @@ class PostgresProtocolTest {
 
         @Test
         void the_second_does_not_get_the_hold_of_a_first_that_withdrew() {
-            node.protocol.claim(1, KEY);
-            node.protocol.claim(2, KEY);
+            node.claim(1, KEY);
+            node.claim(2, KEY);
             node.got(KEY);
-            node.protocol.withdraw(1);
+            node.withdraw(1);
             node.marked();
             node.unlocked();
             node.got(KEY);
             node.marked();
 
-            assertThat(node.the(Notice.Granted.class).claim()).isEqualTo(2);
+            assertThat(node.the(Action.Grant.class).claim()).isEqualTo(2);
         }
     }
 
@@ -306,9 +306,9 @@ class PostgresProtocolTest {
 
         @Test
         void a_hold_that_is_being_given_back_is_not_tried_before_it_is() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.claim(2, KEY);
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.claim(2, KEY);
+            node.release(term.hold());
             node.hearFree(7, KEY);
             assertThat(node.next()).isInstanceOf(Request.Clean.class);
             node.hearFree(7, KEY);
@@ -320,7 +320,7 @@ class PostgresProtocolTest {
         /** A clean release wakes the next node at once. */
         @Test
         void free_is_followed_by_a_try_at_once() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got();
             assertThat(node.next()).isNull();
             node.hearFree(7, OTHER_KEY);
@@ -335,7 +335,7 @@ class PostgresProtocolTest {
         /** The message may be heard a moment before the lock is free. */
         @Test
         void a_try_that_fails_after_free_is_repeated_soon_unless_somebody_runs_it() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got();
             node.hearFree(7, KEY);
             node.got();
@@ -352,7 +352,7 @@ class PostgresProtocolTest {
 
         @Test
         void free_that_is_heard_while_a_try_is_out_is_followed_by_another() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.take(Request.Try.class);
             node.hearFree(7, KEY);
             node.answer(node.gotNothing());
@@ -364,7 +364,7 @@ class PostgresProtocolTest {
         void are_repeated_after_a_second_give_or_take_a_half() {
             for (double random : new double[] {0, 0.25, 0.999}) {
                 HandTurned jittered = new HandTurned(new PostgresProtocol(LEASE, LEASE_LOCK, () -> random));
-                jittered.protocol.claim(1, KEY);
+                jittered.claim(1, KEY);
                 jittered.connect();
                 jittered.got();
                 assertThat(jittered.next()).isNull();
@@ -380,7 +380,7 @@ class PostgresProtocolTest {
         void are_repeated_twice_in_a_short_lease() {
             Lease shortest = Lease.of(Duration.ofMillis(500));
             HandTurned brief = new HandTurned(new PostgresProtocol(shortest, LEASE_LOCK, () -> 0.5));
-            brief.protocol.claim(1, KEY);
+            brief.claim(1, KEY);
             brief.connect();
             brief.got();
 
@@ -395,13 +395,13 @@ class PostgresProtocolTest {
         @Test
         void are_over_with_the_last_claim_and_the_last_hold() {
             long firstCheck = node.protocol.wakeAt();
-            node.protocol.claim(1, KEY);
-            node.protocol.withdraw(1);
+            node.claim(1, KEY);
+            node.withdraw(1);
             assertThat(node.protocol.wakeAt()).as("withdrawn").isEqualTo(firstCheck);
 
-            Notice.Granted granted = node.granted(2, KEY);
-            node.protocol.withdraw(2);
-            node.protocol.release(granted.hold());
+            Action.Grant granted = node.granted(2, KEY);
+            node.withdraw(2);
+            node.release(granted.hold());
             node.unlocked();
             node.nextBeat();
             node.answer(new Reply.Checked(true));
@@ -424,7 +424,7 @@ class PostgresProtocolTest {
 
         private void claimAll() {
             for (int i = 0; i < COUNT; i++) {
-                node.protocol.claim(i, keys.get(i));
+                node.claim(i, keys.get(i));
             }
         }
 
@@ -455,7 +455,7 @@ class PostgresProtocolTest {
             for (int count : new int[] {1000, 1001}) {
                 HandTurned many = HandTurned.connected();
                 for (int i = 0; i < count; i++) {
-                    many.protocol.claim(i, keys.get(i));
+                    many.claim(i, keys.get(i));
                 }
                 while (many.next() instanceof Request.Try) {
                     many.answer(many.gotNothing());
@@ -473,8 +473,8 @@ class PostgresProtocolTest {
                 node.marked();
             }
             List<Long> holds = node.told().stream()
-                    .filter(Notice.Granted.class::isInstance)
-                    .map(notice -> ((Notice.Granted) notice).hold())
+                    .filter(Action.Grant.class::isInstance)
+                    .map(notice -> ((Action.Grant) notice).hold())
                     .toList();
             assertThat(holds).hasSize(COUNT);
 
@@ -486,7 +486,7 @@ class PostgresProtocolTest {
             }
             assertThat(terms).containsExactly(1000, 1000, 500);
 
-            holds.forEach(node.protocol::release);
+            holds.forEach(node::release);
             List<Integer> given = new ArrayList<>();
             while (node.next() instanceof Request.Clean clean) {
                 given.add(clean.terms().size());
@@ -505,7 +505,7 @@ class PostgresProtocolTest {
         private static int statementsFor(int keys) {
             HandTurned many = HandTurned.connected();
             for (int i = 0; i < keys; i++) {
-                many.protocol.claim(i, LockId.of(i));
+                many.claim(i, LockId.of(i));
             }
             int statements = 0;
             while (many.next() != null) {
@@ -514,8 +514,8 @@ class PostgresProtocolTest {
                 many.marked();
             }
             List<Long> holds = many.told().stream()
-                    .filter(Notice.Granted.class::isInstance)
-                    .map(notice -> ((Notice.Granted) notice).hold())
+                    .filter(Action.Grant.class::isInstance)
+                    .map(notice -> ((Action.Grant) notice).hold())
                     .toList();
             assertThat(holds).hasSize(keys);
             many.pass(LEASE.settle());
@@ -523,7 +523,7 @@ class PostgresProtocolTest {
                 many.ran(5);
                 statements += 2;
             }
-            holds.forEach(many.protocol::release);
+            holds.forEach(many::release);
             while (many.next() instanceof Request.Clean) {
                 many.cleaned();
                 statements++;
@@ -537,8 +537,8 @@ class PostgresProtocolTest {
         @Test
         void the_first_comes_right_after_the_connection() {
             HandTurned fresh = new HandTurned();
-            fresh.protocol.claim(1, KEY);
-            fresh.protocol.connected(BACKEND, fresh.now);
+            fresh.claim(1, KEY);
+            fresh.on(new Event.Connected(BACKEND, null));
 
             assertThat(fresh.take(Request.Beat.class).digest()).isEqualTo(digestOf());
         }
@@ -566,9 +566,9 @@ class PostgresProtocolTest {
 
         @Test
         void come_before_everything_else() {
-            Notice.Startable term = node.startable(1, KEY, 5);
+            Action.Start term = node.startable(1, KEY, 5);
             node.turn(LEASE.heartbeat());
-            node.protocol.release(term.hold());
+            node.release(term.hold());
 
             assertThat(node.next()).isInstanceOf(Request.Beat.class);
         }
@@ -576,13 +576,13 @@ class PostgresProtocolTest {
         @Test
         void carry_the_digest_of_every_lock_that_the_session_holds() {
             node.granted(1, KEY);
-            Notice.Granted other = node.granted(2, OTHER_KEY);
+            Action.Grant other = node.granted(2, OTHER_KEY);
             node.turn(LEASE.heartbeat());
             assertThat(node.take(Request.Beat.class).digest()).isEqualTo(digestOf(KEY, OTHER_KEY));
             node.answer(new Reply.Checked(true));
 
-            node.protocol.withdraw(2);
-            node.protocol.release(other.hold());
+            node.withdraw(2);
+            node.release(other.hold());
             node.take(Request.Unlock.class);
             node.turn(LEASE.heartbeat());
             node.answer(new Reply.Did(Set.of(OTHER_KEY)));
@@ -591,8 +591,8 @@ class PostgresProtocolTest {
 
         @Test
         void count_a_lock_until_it_is_given_back() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
             node.turn(LEASE.heartbeat());
 
             assertThat(node.take(Request.Beat.class).digest()).isEqualTo(digestOf(KEY));
@@ -603,9 +603,9 @@ class PostgresProtocolTest {
     class Closing {
         @Test
         void is_over_at_once_when_nothing_is_held() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             assertThat(node.protocol.isFinished()).isFalse();
-            node.protocol.close();
+            node.close();
 
             assertThat(node.protocol.isFinished()).isTrue();
             assertThat(node.next()).isNull();
@@ -613,9 +613,9 @@ class PostgresProtocolTest {
 
         @Test
         void waits_for_what_is_being_given_back() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
-            node.protocol.close();
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
+            node.close();
             assertThat(node.protocol.isFinished()).isFalse();
             node.cleaned();
 
@@ -624,32 +624,32 @@ class PostgresProtocolTest {
 
         @Test
         void keeps_the_session_for_what_nobody_released() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.close();
+            Action.Start term = node.startable(1, KEY, 5);
+            node.close();
             node.pass(3 * LEASE.nanos());
             assertThat(node.protocol.isFinished()).isFalse();
 
-            node.protocol.release(term.hold());
+            node.release(term.hold());
             node.cleaned();
             assertThat(node.protocol.isFinished()).isTrue();
         }
 
         @Test
         void waits_for_a_loser_to_release_too() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.disconnected(Loss.DISCONNECTED);
-            node.protocol.close();
+            Action.Start term = node.startable(1, KEY, 5);
+            node.disconnected(Loss.DISCONNECTED);
+            node.close();
             assertThat(node.protocol.isFinished()).isFalse();
 
-            node.protocol.release(term.hold());
+            node.release(term.hold());
             assertThat(node.protocol.isFinished()).isTrue();
         }
 
         @Test
         void releases_unseen_what_was_not_told_yet() {
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             node.got(KEY);
-            node.protocol.close();
+            node.close();
             node.unlocked();
 
             assertThat(node.told()).isEmpty();
@@ -658,8 +658,8 @@ class PostgresProtocolTest {
 
         @Test
         void makes_a_later_claim_vain() {
-            node.protocol.close();
-            node.protocol.claim(2, KEY);
+            node.close();
+            node.claim(2, KEY);
 
             assertThat(node.next()).isNull();
         }
@@ -671,13 +671,13 @@ class PostgresProtocolTest {
         @Test
         void is_waiting_until_it_is_granted() {
             assertThat(node.protocol.standing(KEY)).as("nobody wants it").isEqualTo(Standing.WAITING);
-            node.protocol.claim(1, KEY);
+            node.claim(1, KEY);
             assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.WAITING);
         }
 
         @Test
         void is_holding_through_the_settle_and_running_once_it_may_start() {
-            Notice.Granted granted = node.granted(1, KEY);
+            Action.Grant granted = node.granted(1, KEY);
             assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.HOLDING);
             node.pass(granted.startNotBefore() - node.now);
             node.began(5);
@@ -689,8 +689,8 @@ class PostgresProtocolTest {
 
         @Test
         void is_holding_while_it_is_given_back_and_waiting_after_that() {
-            Notice.Startable term = node.startable(1, KEY, 5);
-            node.protocol.release(term.hold());
+            Action.Start term = node.startable(1, KEY, 5);
+            node.release(term.hold());
             assertThat(node.next()).isInstanceOf(Request.Clean.class);
             assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.HOLDING);
             node.cleaned();
@@ -700,7 +700,7 @@ class PostgresProtocolTest {
         @Test
         void is_waiting_when_the_session_is_lost_though_its_loser_has_not_released() {
             node.startable(1, KEY, 5);
-            node.protocol.disconnected(Loss.DISCONNECTED);
+            node.disconnected(Loss.DISCONNECTED);
             assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.WAITING);
         }
     }
@@ -759,7 +759,7 @@ class PostgresProtocolTest {
             others.remove(answers.get(i));
             for (Reply other : others.values()) {
                 assertThatIllegalArgumentException()
-                        .isThrownBy(() -> node.protocol.reply(request, other, new Sent(node.now, 0), node.now))
+                        .isThrownBy(() -> node.on(new Event.Replied(request, other, new Sent(node.now, 0))))
                         .withMessage("A reply " + other + " does not answer " + request + ".");
             }
         }
@@ -768,11 +768,8 @@ class PostgresProtocolTest {
     @Test
     void an_unlock_that_is_answered_for_a_lock_nobody_knows_changes_nothing() {
         node.granted(1, KEY);
-        node.protocol.reply(
-                new Request.Unlock(List.of(OTHER_KEY)),
-                new Reply.Did(Set.of(OTHER_KEY)),
-                new Sent(node.now, 0),
-                node.now);
+        node.on(new Event.Replied(
+                new Request.Unlock(List.of(OTHER_KEY)), new Reply.Did(Set.of(OTHER_KEY)), new Sent(node.now, 0)));
 
         assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.HOLDING);
         assertThat(node.nothingTold()).isTrue();
@@ -781,7 +778,7 @@ class PostgresProtocolTest {
     @Test
     void nothing_is_asked_without_a_session() {
         HandTurned offline = new HandTurned();
-        offline.protocol.claim(1, KEY);
+        offline.claim(1, KEY);
 
         assertThat(offline.next()).isNull();
         assertThat(offline.protocol.wakeAt()).isEqualTo(Long.MAX_VALUE);

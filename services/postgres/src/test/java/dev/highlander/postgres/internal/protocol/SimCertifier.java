@@ -2,6 +2,7 @@ package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.internal.certificate.Certificates;
+import dev.highlander.postgres.internal.certificate.Certificates.Event;
 import dev.highlander.time.Time;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -32,8 +33,7 @@ final class SimCertifier {
 
     void watch(Set<Announcement> names) {
         world.at(world.now() + process.threadDelay(), process, () -> {
-            certificates.watch(names, now());
-            carryOut();
+            on(new Event.Watch(names));
         });
     }
 
@@ -42,8 +42,8 @@ final class SimCertifier {
         return time.nanos() + leap;
     }
 
-    private void carryOut() {
-        for (Certificates.Action action : certificates.takeActions()) {
+    private void on(Event event) {
+        for (Certificates.Action action : certificates.on(event, now())) {
             if (action instanceof Certificates.Action.Dial dial) {
                 long number = dial.connection();
                 lines.put(number, network.dial(node, process, dial.to(), new Told(number)));
@@ -72,8 +72,7 @@ final class SimCertifier {
         if (wake != Long.MAX_VALUE) {
             long left = Math.max(SimWorld.MILLI, wake - now());
             timer = world.byTheClock(Time.plus(process.local(), left), 0, process, () -> {
-                certificates.at(now());
-                carryOut();
+                on(new Event.Tick());
             });
         }
     }
@@ -87,32 +86,27 @@ final class SimCertifier {
 
         @Override
         public void connected(InetSocketAddress from) {
-            certificates.connected(number, from, now());
-            carryOut();
+            on(new Event.Connected(number, from));
         }
 
         @Override
         public void answered(byte[] answer) {
-            certificates.answered(number, answer, now());
-            carryOut();
+            on(new Event.Answered(number, answer));
         }
 
         @Override
         public void ended(boolean orderly) {
-            certificates.ended(number, orderly, now());
-            carryOut();
+            on(new Event.Ended(number, orderly));
         }
 
         @Override
         public void refused() {
-            certificates.refused(number, now());
-            carryOut();
+            on(new Event.Refused(number));
         }
 
         @Override
         public void failed() {
-            certificates.failed(number, now());
-            carryOut();
+            on(new Event.Failed(number));
         }
     }
 }

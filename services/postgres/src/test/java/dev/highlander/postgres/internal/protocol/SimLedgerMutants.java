@@ -70,7 +70,7 @@ final class SimLedgerMutants {
     }
 
     /** It asks for all it tries before it tries, which saves a round trip. */
-    private static final class ReadBeforeTheGrant extends PostgresProtocol {
+    private static final class ReadBeforeTheGrant extends Tampered {
         private final Map<LockId, LedgerRow> early = new HashMap<>();
         private Request.Try then;
         private Request.Read look;
@@ -80,14 +80,14 @@ final class SimLedgerMutants {
         }
 
         @Override
-        public void connected(int backendPid, long now) {
+        void connected(Event.Connected event, long now) {
             then = null;
             look = null;
-            super.connected(backendPid, now);
+            super.connected(event, now);
         }
 
         @Override
-        public Request next(long now) {
+        Request next(long now) {
             if (then != null) {
                 Request.Try next = then;
                 then = null;
@@ -103,7 +103,7 @@ final class SimLedgerMutants {
         }
 
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
+        void reply(Request request, Reply reply, Sent sent, long now) {
             if (request == look && reply instanceof Reply.Read read) {
                 look.locks().forEach(early::remove);
                 early.putAll(read.ledger().last());

@@ -1,7 +1,6 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.Loss;
 import dev.highlander.postgres.internal.protocol.SimFault.Kind;
 import dev.highlander.postgres.internal.protocol.SimFault.Moment;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
@@ -156,8 +155,8 @@ final class SimMutants {
         }
 
         @Override
-        void replied(Request request) {
-            if (request instanceof Request.Begin) {
+        void sees(Event event, long now) {
+            if (event instanceof Event.Replied replied && replied.request() instanceof Request.Begin) {
                 first = Long.MAX_VALUE;
             }
         }
@@ -184,7 +183,7 @@ final class SimMutants {
         }
     }
 
-    private static final class MarkNotAwaited extends PostgresProtocol {
+    private static final class MarkNotAwaited extends Tampered {
         private int backend;
 
         MarkNotAwaited(Lease lease, LockId leaseLock, DoubleSupplier random) {
@@ -192,13 +191,13 @@ final class SimMutants {
         }
 
         @Override
-        public void connected(int backendPid, long now) {
-            backend = backendPid;
-            super.connected(backendPid, now);
+        void connected(Event.Connected event, long now) {
+            backend = event.backend();
+            super.connected(event, now);
         }
 
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
+        void reply(Request request, Reply reply, Sent sent, long now) {
             super.reply(request, reply, sent, now);
             if (reply instanceof Reply.Got got && !got.locks().isEmpty()) {
                 heard(backend, "mark " + got.mark(), now);
@@ -218,8 +217,10 @@ final class SimMutants {
         private long connectedAt;
 
         @Override
-        void connected(long now) {
-            connectedAt = now;
+        void sees(Event event, long now) {
+            if (event instanceof Event.Connected) {
+                connectedAt = now;
+            }
         }
 
         @Override
@@ -233,8 +234,8 @@ final class SimMutants {
         private boolean ended;
 
         @Override
-        void disconnected() {
-            ended = true;
+        void sees(Event event, long now) {
+            ended |= event instanceof Event.Disconnected;
         }
 
         @Override
@@ -244,13 +245,13 @@ final class SimMutants {
     }
 
     /** "It has answered, so it is there, and so are my locks." */
-    private static final class AnyReplyIsACheck extends PostgresProtocol {
+    private static final class AnyReplyIsACheck extends Tampered {
         AnyReplyIsACheck(Lease lease, LockId leaseLock, DoubleSupplier random) {
             super(lease, leaseLock, random);
         }
 
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
+        void reply(Request request, Reply reply, Sent sent, long now) {
             super.reply(request, reply, sent, now);
             if (!(request instanceof Request.Beat)) {
                 super.reply(new Request.Beat(""), new Reply.Checked(true), sent, now);
@@ -273,7 +274,7 @@ final class SimMutants {
     }
 
     /** It has lost its session and stopped its child; what it has to say of that, it says on the next session. */
-    private static final class CleanOnAnotherSession extends PostgresProtocol {
+    private static final class CleanOnAnotherSession extends Tampered {
         private final Map<LockId, Request.Term> ran = new LinkedHashMap<>();
         private Request.Clean late;
 
@@ -282,13 +283,13 @@ final class SimMutants {
         }
 
         @Override
-        public void connected(int backendPid, long now) {
+        void connected(Event.Connected event, long now) {
             late = null;
-            super.connected(backendPid, now);
+            super.connected(event, now);
         }
 
         @Override
-        public Request next(long now) {
+        Request next(long now) {
             Request request = late == null ? super.next(now) : late;
             if (request instanceof Request.Clean clean) {
                 clean.locks().forEach(ran::remove);
@@ -297,7 +298,7 @@ final class SimMutants {
         }
 
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
+        void reply(Request request, Reply reply, Sent sent, long now) {
             if (request == late) {
                 late = null;
                 return;
@@ -322,7 +323,7 @@ final class SimMutants {
         }
     }
 
-    private static final class TriesWhatItHolds extends PostgresProtocol {
+    private static final class TriesWhatItHolds extends Tampered {
         private final Set<LockId> held = new HashSet<>();
 
         TriesWhatItHolds(Lease lease, LockId leaseLock, DoubleSupplier random) {
@@ -330,13 +331,13 @@ final class SimMutants {
         }
 
         @Override
-        public void connected(int backendPid, long now) {
+        void connected(Event.Connected event, long now) {
             held.clear();
-            super.connected(backendPid, now);
+            super.connected(event, now);
         }
 
         @Override
-        public Request next(long now) {
+        Request next(long now) {
             Request request = super.next(now);
             if (request instanceof Request.Beat && !held.isEmpty()) {
                 return new Request.Try(List.copyOf(held)); // "if it still says yes, all is well"
@@ -345,7 +346,7 @@ final class SimMutants {
         }
 
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
+        void reply(Request request, Reply reply, Sent sent, long now) {
             if (request instanceof Request.Try attempt && held.containsAll(attempt.locks())) {
                 boolean good = reply instanceof Reply.Got got && got.locks().containsAll(attempt.locks());
                 super.reply(new Request.Beat(""), new Reply.Checked(good), sent, now);
@@ -361,7 +362,7 @@ final class SimMutants {
     }
 
     /** What it gives up after a loss, it unlocks on the next session, too. */
-    private static final class UnlocksTwice extends PostgresProtocol {
+    private static final class UnlocksTwice extends Tampered {
         private final Set<LockId> lost = new HashSet<>();
         private Request.Unlock extra;
 
@@ -370,7 +371,7 @@ final class SimMutants {
         }
 
         @Override
-        public Request next(long now) {
+        Request next(long now) {
             Request request = super.next(now);
             if (request == null && !lost.isEmpty()) {
                 extra = new Request.Unlock(List.copyOf(lost));
@@ -381,7 +382,7 @@ final class SimMutants {
         }
 
         @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
+        void reply(Request request, Reply reply, Sent sent, long now) {
             if (request == extra) {
                 return;
             }
@@ -392,7 +393,7 @@ final class SimMutants {
         }
     }
 
-    private static final class NeverPolls extends PostgresProtocol {
+    private static final class NeverPolls extends Tampered {
         private final Set<LockId> free = new HashSet<>();
         private boolean first;
 
@@ -401,13 +402,13 @@ final class SimMutants {
         }
 
         @Override
-        public void connected(int backendPid, long now) {
+        void connected(Event.Connected event, long now) {
             first = true;
-            super.connected(backendPid, now);
+            super.connected(event, now);
         }
 
         @Override
-        public void heard(int sender, String payload, long now) {
+        void heard(int sender, String payload, long now) {
             if (Message.parse(payload) instanceof Message.Free message) {
                 free.add(message.lock());
             }
@@ -415,7 +416,7 @@ final class SimMutants {
         }
 
         @Override
-        public Request next(long now) {
+        Request next(long now) {
             Request request = super.next(now);
             if (request instanceof Request.Try attempt && !first) {
                 List<LockId> told =
@@ -428,52 +429,30 @@ final class SimMutants {
     }
 
     /** "A connection comes and goes; the locks are mine." */
-    private static final class HoldsKept extends PostgresProtocol {
+    private static final class HoldsKept extends Tampered {
         HoldsKept(Lease lease, LockId leaseLock, DoubleSupplier random) {
             super(lease, leaseLock, random);
         }
 
         @Override
-        public void disconnected(Loss why) {}
+        void disconnected(Event.Disconnected event, long now) {}
     }
 
     /** Rules whose mistake is to remember something. Each node has its own. */
     private abstract static class Remembering extends PostgresRules {
-        void connected(long now) {}
+        abstract void sees(Event event, long now);
 
-        void disconnected() {}
-
-        void replied(Request request) {}
-
-        static SimOptions.Protocols protocols(Supplier<Remembering> rules) {
-            return (lease, leaseLock, random) -> new Reminding(rules.get(), lease, leaseLock, random);
-        }
-    }
-
-    private static final class Reminding extends PostgresProtocol {
-        private final Remembering memory;
-
-        Reminding(Remembering memory, Lease lease, LockId leaseLock, DoubleSupplier random) {
-            super(memory, lease, leaseLock, random);
-            this.memory = memory;
-        }
-
-        @Override
-        public void connected(int backendPid, long now) {
-            memory.connected(now);
-            super.connected(backendPid, now);
-        }
-
-        @Override
-        public void disconnected(Loss why) {
-            memory.disconnected();
-            super.disconnected(why);
-        }
-
-        @Override
-        public void reply(Request request, Reply reply, Sent sent, long now) {
-            memory.replied(request);
-            super.reply(request, reply, sent, now);
+        static SimOptions.Protocols protocols(Supplier<Remembering> maker) {
+            return (lease, leaseLock, random) -> {
+                Remembering rules = maker.get();
+                return new PostgresProtocol(rules, lease, leaseLock, random) {
+                    @Override
+                    public List<Action> on(Event event, long now) {
+                        rules.sees(event, now);
+                        return super.on(event, now);
+                    }
+                };
+            };
         }
     }
 }

@@ -56,7 +56,7 @@ final class SlowServerTest {
 
     @Test
     void a_key_that_it_grants_may_start() {
-        node.protocol.claim(1, KEY);
+        node.claim(1, KEY);
 
         turnUntil(STARTABLE);
     }
@@ -67,7 +67,7 @@ final class SlowServerTest {
         node.nextBeat();
         checkedAt = node.now;
         node.answer(new Reply.Checked(true));
-        node.protocol.claim(2, OTHER_KEY);
+        node.claim(2, OTHER_KEY);
 
         for (int i = 0; i < 50; i++) {
             long stopAt = checkedAt + LEASE.nanos() - LEASE.stopBudget() - LEASE.margin();
@@ -80,8 +80,8 @@ final class SlowServerTest {
     void a_key_is_given_back() {
         long hold = node.startable(1, KEY, 5).hold();
         turn();
-        node.protocol.withdraw(1);
-        node.protocol.release(hold);
+        node.withdraw(1);
+        node.release(hold);
 
         turnUntil(null);
     }

@@ -1,0 +1,30 @@
+package dev.highlander.postgres.internal.protocol;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Loss;
+import dev.highlander.postgres.Announcement;
+import dev.highlander.spi.Sent;
+import java.util.Set;
+
+/** An order of {@link PostgresProtocol} to its runner. Claims and holds have numbers. */
+public sealed interface Action {
+    /** Executes a request. Only {@link Event.Ready} causes this action, and {@link Event.Replied} brings the reply. */
+    record Send(Request request) implements Action {}
+
+    /** Tells a claimant that it has the key. The child may not start yet. Trust counts from {@code sent}. */
+    record Grant(long claim, long hold, LockId lock, long startNotBefore, Sent sent) implements Action {}
+
+    /** Tells a claimant that its child may start. */
+    record Start(long hold, long token) implements Action {}
+
+    record Lose(long hold, Loss why) implements Action {}
+
+    /** Extends the trust in all holds of this session, by a check that was sent at {@code sent}. */
+    record Trust(Sent sent) implements Action {}
+
+    /** Closes the socket, because the session is not reliable any more. */
+    record Distrust(Problem why) implements Action {}
+
+    /** Replaces the processes that are asked whether they live. They were the last to run keys that are wanted here. */
+    record Watch(Set<Announcement> runners) implements Action {}
+}

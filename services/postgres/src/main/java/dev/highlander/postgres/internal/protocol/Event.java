@@ -1,0 +1,42 @@
+package dev.highlander.postgres.internal.protocol;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.postgres.RunId;
+import dev.highlander.spi.Sent;
+import org.jspecify.annotations.Nullable;
+
+/** An event for {@link PostgresProtocol}. */
+public sealed interface Event {
+    /** A claimant wants a lock. {@code diesWithProcess} is whether its child certainly ends with the announced process. */
+    record Claim(long claim, LockId lock, boolean diesWithProcess) implements Event {}
+
+    record Withdraw(long claim) implements Event {}
+
+    /** The child is down, or was never started. */
+    record Release(long hold) implements Event {}
+
+    /** All claims are withdrawn. The session stays until its last hold is given back. */
+    record Close() implements Event {}
+
+    /** A session has passed its admission. {@code ceiling} is the longest lease of its ledger, or null without a ledger. */
+    record Connected(int backend, @Nullable Lease ceiling) implements Event {}
+
+    /** The session is over, and its socket is closed. */
+    record Disconnected(Loss why) implements Event {}
+
+    /** A notification has arrived from the backend {@code sender}. */
+    record Heard(int sender, String payload) implements Event {}
+
+    /** A reply has arrived. The clock was read for {@code sent} before any part of the request was sent. */
+    record Replied(Request request, Reply reply, Sent sent) implements Event {}
+
+    /** A run may be dead, so its keys may become free at any moment. */
+    record HungUp(RunId run) implements Event {}
+
+    /** A run is certainly dead. */
+    record Certified(RunId run) implements Event {}
+
+    /** The session can execute a request. Requests wait for this event, so that one statement can serve many claims. */
+    record Ready() implements Event {}
+}
