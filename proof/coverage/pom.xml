@@ -117,11 +117,10 @@
                 <include>dev/highlander/postgres/internal/protocol/Digest.class</include>
                 <include>dev/highlander/spi/Sent.class</include>
                 <include>dev/highlander/spi/ServiceHold.class</include>
-                <include>dev/highlander/postgres/internal/session/SessionTrust.class</include>
-                <include>dev/highlander/postgres/internal/session/PostgresHold.class</include>
+                <include>dev/highlander/spi/Trust.class</include>
                 <include>dev/highlander/postgres/internal/protocol/PostgresRules.class</include>
                 <include>dev/highlander/postgres/internal/certificate/Certificates*.class</include>
-                <include>dev/highlander/postgres/Announcement.class</include>
+                <include>dev/highlander/postgres/internal/protocol/AnnouncementFormat*.class</include>
                 <!-- What a child may do, by its term. -->
                 <include>dev/highlander/internal/singleton/HeldTerm.class</include>
                 <!-- What time it is, what is due, and in which order. -->

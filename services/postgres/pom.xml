@@ -257,11 +257,10 @@
                 <param>dev.highlander.postgres.internal.protocol.Message*</param>
                 <param>dev.highlander.postgres.internal.protocol.Digest</param>
                 <param>dev.highlander.postgres.internal.protocol.LockId</param>
-                <param>dev.highlander.postgres.internal.session.SessionTrust</param>
                 <param>dev.highlander.postgres.internal.protocol.Presence*</param>
                 <param>dev.highlander.postgres.internal.protocol.PostgresRules</param>
                 <param>dev.highlander.postgres.internal.certificate.Certificates*</param>
-                <param>dev.highlander.postgres.Announcement</param>
+                <param>dev.highlander.postgres.internal.protocol.AnnouncementFormat</param>
               </targetClasses>
               <targetTests>
                 <param>dev.highlander.postgres.internal.protocol.PostgresProtocolTest</param>
@@ -276,7 +275,6 @@
                 <param>dev.highlander.postgres.internal.protocol.MessageTest</param>
                 <param>dev.highlander.postgres.internal.protocol.LockIdTest</param>
                 <param>dev.highlander.postgres.internal.protocol.PresenceTest</param>
-                <param>dev.highlander.postgres.internal.session.SessionTrustTest</param>
               </targetTests>
             </configuration>
           </plugin>

@@ -7,28 +7,31 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
 import dev.highlander.time.Agenda;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claims and holds of one node, for a service whose protocol knows both by numbers. Claimants are told on a thread of their
- * own, so a slow one delays nobody else.
+ * The claims and holds of one node, for a service whose protocol knows both by numbers. Claimants are usually told on a
+ * thread of their own, so that a slow one delays nobody else.
  *
  * <p>{@link #claim} and {@link #close} may be called from any thread. Everything else belongs to the thread that works.
  */
 public final class Claimants {
-    private final Agenda work;
-    private final Agenda telling;
+    private final Executor work;
+    private final Executor telling;
     private final LongConsumer withdrawn;
-    private final LongConsumer released;
+    private final ObjLongConsumer<String> released;
     private final AtomicLong lastClaim = new AtomicLong();
     // Used by the thread that works.
     private final Map<Long, Queued> claims = new HashMap<>();
-    private final Map<Long, Granted> holds = new HashMap<>();
+    private final Map<Long, Granted> holds = new LinkedHashMap<>();
 
     /**
      * Nobody claims anything yet.
@@ -39,6 +42,11 @@ public final class Claimants {
      * @param released gets the number of each hold that is released, on the thread that works
      */
     public Claimants(Agenda work, Agenda telling, LongConsumer withdrawn, LongConsumer released) {
+        this(work::execute, telling::execute, withdrawn, (ending, hold) -> released.accept(hold));
+    }
+
+    /** Takes any executors that keep the order of their work. {@code released} also gets the words for how the term ended. */
+    public Claimants(Executor work, Executor telling, LongConsumer withdrawn, ObjLongConsumer<String> released) {
         this.work = work;
         this.telling = telling;
         this.withdrawn = withdrawn;
@@ -69,18 +77,20 @@ public final class Claimants {
     private final class Granted extends ServiceHold {
         private final long number;
         private final Trust trust;
-        private final long grantedAt;
+        private final Queued claim;
+        private final long startNotBefore;
 
-        Granted(long number, Queued claim, Trust trust, long grantedAt) {
+        Granted(long number, Queued claim, Trust trust, long startNotBefore) {
             super(claim.key, claim.claimant);
+            this.claim = claim;
             this.number = number;
             this.trust = trust;
-            this.grantedAt = grantedAt;
+            this.startNotBefore = startNotBefore;
         }
 
         @Override
         public long startNotBefore() {
-            return grantedAt;
+            return startNotBefore;
         }
 
         @Override
@@ -90,7 +100,16 @@ public final class Claimants {
 
         @Override
         protected void giveBack(String ending) {
-            takeBack(number);
+            takeBack(number, ending);
+        }
+
+        /** Tells the claimant of its grant, or releases the hold if the claim is withdrawn. */
+        void offer() {
+            if (claim.isWithdrawn) {
+                release();
+            } else {
+                tellGranted();
+            }
         }
     }
 
@@ -104,30 +123,55 @@ public final class Claimants {
         return claim;
     }
 
-    private void takeBack(long hold) {
+    private void takeBack(long hold, String ending) {
         work.execute(() -> {
             holds.remove(hold);
-            released.accept(hold);
+            released.accept(ending, hold);
         });
     }
 
     /** Tells the claimant that it has the key and may start. Releases the hold instead if the claim is withdrawn. */
     public void granted(long claim, long hold, long token, Trust trust, long grantedAt) {
+        Granted granted = add(claim, hold, trust, grantedAt);
+        if (granted != null) {
+            telling.execute(() -> {
+                granted.offer();
+                granted.tellStartable(token);
+            });
+        }
+    }
+
+    /**
+     * Tells the claimant that it has the key, but has to wait for {@link #startable}. This is for a service whose settle
+     * follows the grant. Releases the hold instead if the claim is withdrawn.
+     *
+     * @return the hold, or null if the thread that works has seen the withdrawal already
+     */
+    public @Nullable Hold settling(long claim, long hold, Trust trust, long startNotBefore) {
+        Granted granted = add(claim, hold, trust, startNotBefore);
+        if (granted != null) {
+            telling.execute(granted::offer);
+        }
+        return granted;
+    }
+
+    /** Tells the claimant of a {@linkplain #settling settling} hold that it may start, unless it has released the hold. */
+    public void startable(long hold, long token) {
+        Granted granted = holds.get(hold);
+        if (granted != null) {
+            telling.execute(() -> granted.tellStartable(token));
+        }
+    }
+
+    private @Nullable Granted add(long claim, long hold, Trust trust, long startNotBefore) {
         Queued of = claims.get(claim);
         if (of == null) {
-            takeBack(hold);
-            return;
+            takeBack(hold, "stopped");
+            return null;
         }
-        Granted granted = new Granted(hold, of, trust, grantedAt);
+        Granted granted = new Granted(hold, of, trust, startNotBefore);
         holds.put(hold, granted);
-        telling.execute(() -> {
-            if (of.isWithdrawn) {
-                granted.release();
-                return;
-            }
-            granted.tellGranted();
-            granted.tellStartable(token);
-        });
+        return granted;
     }
 
     public void lost(long hold, Loss why) {

@@ -37,7 +37,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -60,7 +59,7 @@ public final class PostgresLocks implements Locks {
     private final Connector connector;
     private final boolean guarded;
     private final PostgresSession session;
-    private final AtomicLong lastClaim = new AtomicLong();
+
     private final LookAlikes lookAlikes = new LookAlikes();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -109,9 +108,7 @@ public final class PostgresLocks implements Locks {
         if (closed.get()) {
             throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
         }
-        long claim = lastClaim.incrementAndGet();
-        session.claim(claim, key, LockId.of(key, namespace()), claimant, guarded || claimant.diesWithProcess());
-        return () -> session.withdraw(claim);
+        return session.claim(key, LockId.of(key, namespace()), claimant, guarded || claimant.diesWithProcess());
     }
 
     @Override

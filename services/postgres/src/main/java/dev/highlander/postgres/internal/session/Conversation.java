@@ -1,7 +1,9 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -18,7 +20,9 @@ import dev.highlander.postgres.internal.protocol.Presence;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.protocol.Request;
+import dev.highlander.spi.Claimants;
 import dev.highlander.spi.Sent;
+import dev.highlander.spi.Trust;
 import dev.highlander.time.Time;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,13 +33,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a session's protocol with claimants and holds, which the protocol knows by numbers. It never blocks. Only
- * the session's thread uses it.
+ * Runs a session's protocol without I/O: it tells {@link Claimants} the actions, and hands out the requests. It never
+ * blocks. Any thread may call {@link #claim} and {@link #close}. Everything else belongs to the session's thread.
  *
  * <p>That thread asks {@link #next} for a request, executes it, and passes the reply to {@link #replied}. Without a
  * request, it waits until {@link #wakeAt}, and passes notifications to {@link #heard}.
@@ -44,7 +49,7 @@ public final class Conversation {
     private final Lease lease;
     private final Time time;
     private final PostgresProtocol protocol;
-    private final PostgresHold.Releaser releaser;
+    private final Claimants claimants;
     private final Runnable confirmed;
     private final Map<Long, Claimed> claims = new HashMap<>();
     private final Map<Long, Granted> grantsByHold = new LinkedHashMap<>(); // the oldest grant first
@@ -54,29 +59,30 @@ public final class Conversation {
     private final List<Action> pending = new ArrayList<>();
 
     private @Nullable Set<Announcement> runners;
-    private SessionTrust trust;
+    private Trust trust;
     private OptionalLong question = OptionalLong.empty();
     private Consumer<String> texts = text -> {};
     private @Nullable Applications applications;
     /** The claimed keys that have names; null after a change. Never changed, only replaced. */
     private @Nullable Map<LockId, Key> namedKeys;
 
-    private record Claimed(Key key, LockId lock, Claimant claimant) {}
+    private record Claimed(Key key, LockId lock) {}
 
-    private record Granted(PostgresHold hold, LockId lock, Optional<Instant> since) {}
+    private record Granted(Hold hold, LockId lock, Optional<Instant> since) {}
 
     /**
-     * {@code releaser} is told, on any thread, of a hold that its claimant gives back, and calls {@link #release} on the
-     * session's; {@code confirmed} is run after each good check.
+     * Claimants are told on the session's thread.
+     *
+     * @param inbox brings work from any thread to the session's thread
+     * @param confirmed runs after each good check
      */
-    public Conversation(
-            Lease lease, Time time, PostgresProtocol protocol, PostgresHold.Releaser releaser, Runnable confirmed) {
+    public Conversation(Lease lease, Time time, PostgresProtocol protocol, Executor inbox, Runnable confirmed) {
         this.lease = lease;
         this.time = time;
         this.protocol = protocol;
-        this.releaser = releaser;
+        this.claimants = new Claimants(inbox, Runnable::run, this::withdrawn, this::released);
         this.confirmed = confirmed;
-        this.trust = new SessionTrust(time, lease.nanos());
+        this.trust = new Trust(lease, time);
     }
 
     /** Looks out for other applications that claim the same keys. */
@@ -90,8 +96,12 @@ public final class Conversation {
     }
 
     /** {@code dies} is whether the child certainly ends with the announced process. */
-    public void claim(long claim, Key key, LockId lock, Claimant claimant, boolean dies) {
-        claims.put(claim, new Claimed(key, lock, claimant));
+    public Claim claim(Key key, LockId lock, Claimant claimant, boolean dies) {
+        return claimants.claim(key, claimant, claim -> claimed(claim, key, lock, dies));
+    }
+
+    private void claimed(long claim, Key key, LockId lock, boolean dies) {
+        claims.put(claim, new Claimed(key, lock));
         namedKeys = null;
         on(new Event.Claim(claim, lock, dies));
         if (applications != null) {
@@ -99,14 +109,14 @@ public final class Conversation {
         }
     }
 
-    public void withdraw(long claim) {
+    private void withdrawn(long claim) {
         claims.remove(claim);
         namedKeys = null;
         on(new Event.Withdraw(claim));
     }
 
     /** {@code ending} says how the term ended, for the ledger. */
-    public void release(long hold, String ending) {
+    private void released(String ending, long hold) {
         Granted about = grantsByHold.remove(hold);
         if (about != null && keysByLock.containsKey(about.lock)) {
             endings.put(about.lock, ending);
@@ -149,14 +159,15 @@ public final class Conversation {
         return endings.getOrDefault(lock, "stopped");
     }
 
-    /** Withdraws every claim. */
-    public void close() {
-        on(new Event.Close());
+    /** Withdraws every claim. {@code unreleased} gets the keys that claimants have not given back by then. */
+    public void close(Consumer<List<Key>> unreleased) {
+        claimants.close(this::closed, unreleased);
     }
 
-    /** The keys of all holds that claimants have not given back yet. */
-    List<Key> unreleased() {
-        return grantsByHold.values().stream().map(granted -> granted.hold.key()).toList();
+    private void closed() {
+        claims.clear();
+        namedKeys = null;
+        on(new Event.Close());
     }
 
     /** The token of the term in which that backend runs that lock's child, if this session has heard of it. */
@@ -200,7 +211,7 @@ public final class Conversation {
 
     /** {@code ledger} is the one that the session keeps, or null. */
     public void connected(int backend, @Nullable LedgerAccess ledger) {
-        trust = new SessionTrust(time, lease.nanos());
+        trust = new Trust(lease, time);
         on(new Event.Connected(backend, ledger == null ? null : ledger.ceiling()));
         if (applications != null && !claims.isEmpty()) {
             applications.keysChanged();
@@ -333,19 +344,14 @@ public final class Conversation {
             } else if (action instanceof Action.Grant granted) {
                 granted(granted);
             } else if (action instanceof Action.Start startable) {
-                Granted about = grantsByHold.get(startable.hold());
-                if (about != null) {
-                    grantsByHold.put(
-                            startable.hold(), new Granted(about.hold, about.lock, Optional.of(time.instant())));
-                    about.hold.tellStartable(startable.token());
-                }
+                grantsByHold.computeIfPresent(
+                        startable.hold(),
+                        (hold, about) -> new Granted(about.hold, about.lock, Optional.of(time.instant())));
+                claimants.startable(startable.hold(), startable.token());
             } else if (action instanceof Action.Lose lost) {
-                Granted about = grantsByHold.get(lost.hold());
-                if (about != null) {
-                    about.hold.tellLost(lost.why());
-                }
+                claimants.lost(lost.hold(), lost.why());
             } else if (action instanceof Action.Trust check) {
-                trust.raise(check.sent());
+                trust.extend(check.sent());
                 confirmed.run();
             } else if (action instanceof Action.Distrust distrusted) {
                 distrust = distrusted.why();
@@ -358,15 +364,14 @@ public final class Conversation {
     }
 
     private void granted(Action.Grant grant) {
-        Claimed claimed = claims.get(grant.claim());
-        if (claimed == null) {
-            on(new Event.Release(grant.hold()));
-            return;
+        Hold hold = claims.containsKey(grant.claim())
+                ? claimants.settling(grant.claim(), grant.hold(), trust.orFrom(grant.sent()), grant.startNotBefore())
+                : null;
+        if (hold == null) {
+            on(new Event.Release(grant.hold())); // not through the inbox, or a term would begin for nobody
+        } else {
+            grantsByHold.put(grant.hold(), new Granted(hold, grant.lock(), Optional.empty()));
+            keysByLock.put(grant.lock(), hold.key());
         }
-        PostgresHold hold = new PostgresHold(
-                grant.hold(), claimed.key, claimed.claimant, grant.startNotBefore(), grant.sent(), trust, releaser);
-        grantsByHold.put(grant.hold(), new Granted(hold, grant.lock(), Optional.empty()));
-        keysByLock.put(grant.lock(), claimed.key);
-        hold.tellGranted();
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Check;
+import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
@@ -136,7 +137,7 @@ public final class PostgresSession implements Runnable {
         this.lifelineCaller = announcement == null
                 ? null
                 : new LifelineCaller(node.name(), lease, time, run -> ended(run, false), run -> ended(run, true));
-        this.conversation = new Conversation(lease, time, protocol, this::release, this::confirmed);
+        this.conversation = new Conversation(lease, time, protocol, this::post, this::confirmed);
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
         conversation.listenToTexts(messages::arrived);
         this.applications = application == null ? null : new Applications(application, settings.namespace());
@@ -159,12 +160,8 @@ public final class PostgresSession implements Runnable {
     }
 
     /** {@code dies} is whether what runs under it is gone for certain when the process is that is announced. */
-    public void claim(long claim, Key key, LockId lock, Claimant claimant, boolean dies) {
-        post(() -> conversation.claim(claim, key, lock, claimant, dies));
-    }
-
-    public void withdraw(long claim) {
-        post(() -> conversation.withdraw(claim));
+    public Claim claim(Key key, LockId lock, Claimant claimant, boolean dies) {
+        return conversation.claim(key, lock, claimant, dies);
     }
 
     private void ended(RunId run, boolean certainly) {
@@ -175,10 +172,6 @@ public final class PostgresSession implements Runnable {
                 conversation.hungUp(run);
             }
         });
-    }
-
-    private void release(long hold, String ending) {
-        post(() -> conversation.release(hold, ending));
     }
 
     public CompletableFuture<Optional<Holder>> holder(LockId lock) {
@@ -286,11 +279,7 @@ public final class PostgresSession implements Runnable {
      * nobody has given back yet.
      */
     public CompletableFuture<Void> close(Consumer<List<Key>> unreleased) {
-        post(() -> {
-            conversation.close();
-            // Posted again, so that releases which are in the inbox by now come first.
-            post(() -> unreleased.accept(conversation.unreleased()));
-        });
+        conversation.close(unreleased);
         closing = true;
         connector.cancel(); // without a connection there is nothing to give back
         return finished;
@@ -387,10 +376,9 @@ public final class PostgresSession implements Runnable {
         }
     }
 
-    /** Changes nothing: the numbers of claims and holds begin with 1, and nobody has that run. */
+    /** Loads the code of a takeover. This changes nothing, because no process has the random run. */
     private void rehearse() {
-        release(0, "");
-        withdraw(0);
+
         if (lifelineCaller != null) {
             ended(RunId.random(), false);
         }

@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Hold;
@@ -65,7 +66,7 @@ final class TakeoverRehearsal implements Claimant {
         this.time = time;
         this.other = listens ? new Announcement(RunId.random(), ListenAddress.of(HERE)) : null;
         PostgresProtocol protocol = new PostgresProtocol(Lease.DEFAULT, LockId.of(0), () -> 0);
-        this.conversation = new Conversation(Lease.DEFAULT, time, protocol, this::release, () -> {});
+        this.conversation = new Conversation(Lease.DEFAULT, time, protocol, Runnable::run, () -> {});
     }
 
     /** Runs once in a JVM, on a thread of its own, and not with the clocks of a test. */
@@ -89,7 +90,7 @@ final class TakeoverRehearsal implements Claimant {
     /** Returns the number of starts. */
     int run() throws RefusedException {
         conversation.connected(OURS, null);
-        conversation.claim(1, Key.number(1), lock, this, true);
+        Claim claim = conversation.claim(Key.number(1), lock, this, true);
         String run = "run " + lock.wire() + " 1 " + Lease.DEFAULT.length().toMillis();
         if (other == null) {
             hear(THEIRS, run);
@@ -103,6 +104,7 @@ final class TakeoverRehearsal implements Claimant {
             Sent sent = Sent.now(time);
             conversation.replied(request, answer(request), sent, saidBy(request));
         }
+        claim.withdraw();
         return started;
     }
 
@@ -149,7 +151,7 @@ final class TakeoverRehearsal implements Claimant {
                 new SessionSettings(Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false);
         PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), null, NAME);
         session.start();
-        session.claim(1, Key.number(1), LockId.of(1), this, false);
+        session.claim(Key.number(1), LockId.of(1), this, false).withdraw();
         CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
         Closing.await(session.close(unreleased::complete), unreleased, Lease.DEFAULT);
         return session.conditions.present();
@@ -163,10 +165,6 @@ final class TakeoverRehearsal implements Claimant {
         return SessionConnection.convert(Stream.of(payloads)
                 .map(payload -> new Notification("", sender, payload))
                 .toArray(PGNotification[]::new));
-    }
-
-    private void release(long hold, String ending) {
-        conversation.release(hold, ending);
     }
 
     private Reply answer(Request request) {

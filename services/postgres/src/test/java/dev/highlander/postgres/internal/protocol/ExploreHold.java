@@ -65,6 +65,6 @@ final class ExploreHold implements Hold {
 
     @Override
     public void release() {
-        real.release();
+        node.release(real);
     }
 }

@@ -1,11 +1,11 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.explore.Image;
+import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.ListenAddress;
 import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.session.PostgresHold;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -72,9 +72,17 @@ final class ExploreImage extends Image {
         rule(SKIP, "ExploreNode.claimant", "ExploreNode.latest");
         rule(SKIP, "ExploreSingleton.nanos", "ExploreSingleton.outside", "ExploreSingleton.claim");
         rule(SKIP, "PostgresProtocol.lease", "Tenures.leaseLock", "TrySchedule.lease", "TrySchedule.random");
-        rule(SKIP, "Conversation.lease", "Conversation.time", "Conversation.releaser", "Conversation.confirmed");
+        rule(SKIP, "Conversation.lease", "Conversation.time", "Conversation.confirmed");
         rule(SKIP, "Conversation.texts");
-        rule(SKIP, "SessionTrust.time", "SessionTrust.leaseNanos", "PostgresHold.releaser", "Granted.since");
+        rule(
+                SKIP,
+                "Trust.time",
+                "Trust.leaseNanos",
+                "Granted.since",
+                "Granted.claim",
+                "ExploreNode.claims",
+                "Post.work");
+        rule(SKIP, "Claimants.work", "Claimants.telling", "Claimants.withdrawn", "Claimants.released");
         rule(SKIP, "SingletonMachine.policy", "SingletonMachine.out", "PostgresProtocol.actions");
         rule(SKIP, "PostgresProtocol.announcement", "TellsTooEarly.by", "ExploreNode.backend");
         rule(DUE, "TrySchedule.lookAt");
@@ -85,7 +93,7 @@ final class ExploreImage extends Image {
         rule(SKIP, "Conversation.keysByLock", "Conversation.endings");
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");
         // Counters: the next number is one that nobody has.
-        rule(SKIP, "PostgresProtocol.lastHold", "ExploreNode.lastClaim");
+        rule(SKIP, "PostgresProtocol.lastHold", "ExploreNode.lastClaim", "Claimants.lastClaim");
         rule(NUMBER, "PostgresProtocol.markDue");
         // Whether a token is made in time to be used changes nothing but the time that it takes.
         rule(SKIP, "PostgresProtocol.latestToken", "Begin.after");
@@ -94,20 +102,15 @@ final class ExploreImage extends Image {
         rule(when(ExploreImage::isNew, PLAIN), "Tenure.settlesFrom", "Tenure.sent");
         rule(when(held -> phaseOf(held).equals("SETTLING"), DUE), "Tenure.startNotBefore");
         rule(DUE, "PostgresProtocol.openAt");
-        rule(HOLD, "Tenure.id", "PostgresHold.id");
-        rule(VALUES, "Tenures.tenures", "Conversation.grantsByHold");
-        rule(
-                (image, owner, value) ->
-                        (get(owner, "wish").toString().equals("RELEASE") ? HOLD : PLAIN).write(image, owner, value),
-                "Post.number");
+        rule(HOLD, "Tenure.id", "Granted.number");
+        rule(VALUES, "Tenures.tenures", "Conversation.grantsByHold", "Claimants.holds");
+        rule(when(post -> get(post, "hold") == null, PLAIN), "Post.number");
         rule(NUMBER, "Tenure.token", "Term.token", "ServiceHold.token");
         rule(when(said -> !(Boolean) get(said, "clean"), NUMBER), "Said.token");
         rule(when(said -> !(Boolean) get(said, "clean"), PLAIN), "Said.backend");
         // The end of a hold's lease is all that becomes of its grant and the session's checks, once it is made.
-        rule(
-                (image, owner, value) -> END_OF_LEASE.write(image, owner, ((PostgresHold) owner).deadBy()),
-                "PostgresHold.asked");
-        rule(SKIP, "PostgresHold.trust", "PostgresHold.startNotBefore");
+        rule((image, owner, value) -> END_OF_LEASE.write(image, owner, ((Hold) owner).deadBy()), "Granted.trust");
+        rule(SKIP, "Granted.startNotBefore");
         rule(when(ExploreImage::hasNewHolds, PLAIN), "Conversation.trust");
         rule(
                 SKIP,

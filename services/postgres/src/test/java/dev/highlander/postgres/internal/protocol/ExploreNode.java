@@ -23,8 +23,10 @@ import dev.highlander.supervisor.Exit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -71,8 +73,12 @@ final class ExploreNode implements ExploreSingleton.Outside {
         CLOSED
     }
 
-    /** A wish that waits for the thread that talks. */
-    private record Post(Wish wish, long number) {}
+    /** A wish that waits for the thread that talks. It has the number of a claim, or a hold and the work that releases it. */
+    private record Post(Wish wish, long number, Hold hold, Runnable work) {
+        Post(Wish wish, long number) {
+            this(wish, number, null, null);
+        }
+    }
 
     private enum Wish {
         CLAIM,
@@ -88,6 +94,8 @@ final class ExploreNode implements ExploreSingleton.Outside {
     private final Conversation conversation;
     private final ExploreSingleton singleton;
     private final ArrayDeque<Post> inbox = new ArrayDeque<>();
+    private final Map<Long, Claim> claims = new HashMap<>();
+    private Hold releasing;
     private Claimant claimant;
     private long lastClaim;
     private Talk talk = Talk.PAUSING;
@@ -118,8 +126,7 @@ final class ExploreNode implements ExploreSingleton.Outside {
         if (config.ways().contains(ExploreConfig.Way.CERTIFICATES)) {
             protocol.announcing(() -> ExploreMessages.OWN);
         }
-        this.conversation = new Conversation(
-                lease, time, protocol, (hold, ending) -> inbox.add(new Post(Wish.RELEASE, hold)), () -> {});
+        this.conversation = new Conversation(lease, time, protocol, this::execute, () -> {});
         this.singleton = new ExploreSingleton(lease, lease.nanos() / 10, 1, time::nanos, this);
         singleton.tick();
         doInbox();
@@ -278,15 +285,30 @@ final class ExploreNode implements ExploreSingleton.Outside {
         doInbox();
     }
 
+    void release(Hold hold) {
+        releasing = hold;
+        hold.release();
+        releasing = null;
+    }
+
+    /** Claims and withdrawals have waited in the inbox already. A release waits there with its hold, which identifies it. */
+    private void execute(Runnable work) {
+        if (releasing == null) {
+            work.run();
+        } else {
+            inbox.add(new Post(Wish.RELEASE, 0, releasing, work));
+        }
+    }
+
     private void doInbox() {
         for (Post post = inbox.poll(); post != null; post = inbox.poll()) {
             switch (post.wish) {
                 case CLAIM -> {
                     Witness witness = new Witness(claimant);
-                    conversation.claim(post.number, KEY, LOCK, witness, witness.diesWithProcess());
+                    claims.put(post.number, conversation.claim(KEY, LOCK, witness, witness.diesWithProcess()));
                 }
-                case WITHDRAW -> conversation.withdraw(post.number);
-                case RELEASE -> conversation.release(post.number, "explored");
+                case WITHDRAW -> claims.get(post.number).withdraw();
+                case RELEASE -> post.work.run();
             }
         }
     }

@@ -47,11 +47,10 @@ final class SimLocks implements Locks {
 
     @Override
     public Claim claim(Key key, Claimant claimant) {
-        long claim = talk.newClaim();
+
         LockId lock = LockId.of(key, Namespace.DEFAULT);
         Witness witness = new Witness(claimant);
-        talk.post(conversation -> conversation.claim(claim, key, lock, witness, witness.diesWithProcess()));
-        return () -> talk.post(conversation -> conversation.withdraw(claim));
+        return talk.conversation().claim(key, lock, witness, witness.diesWithProcess());
     }
 
     /** Between the session and the claimant: keeps the hold in view. */

@@ -85,7 +85,7 @@ final class SimTalk {
     private Sent sent;
     private Sent latestGood;
     private long retry = FIRST_RETRY;
-    private long lastClaim;
+    private boolean isInInbox;
     private long connections;
     private int failures;
 
@@ -110,7 +110,7 @@ final class SimTalk {
         this.member = member;
         this.lease = member.lease();
         this.asking = asking;
-        this.conversation = new Conversation(lease, time, protocol, this::release, this::confirmed);
+        this.conversation = new Conversation(lease, time, protocol, this::execute, this::confirmed);
     }
 
     /** {@code who} is told whom to ask whether it lives. */
@@ -121,14 +121,6 @@ final class SimTalk {
     private void confirmed() {
         retry = FIRST_RETRY;
         failures = 0;
-    }
-
-    private void release(long hold, String ending) {
-        post(conversation -> conversation.release(hold, ending));
-    }
-
-    long newClaim() {
-        return ++lastClaim;
     }
 
     Activity activity() {
@@ -180,7 +172,18 @@ final class SimTalk {
 
     /** Does {@code work} on the session's thread as soon as that does not block. */
     void post(Consumer<Conversation> work) {
-        inbox.add(() -> work.accept(conversation));
+        execute(() -> work.accept(conversation));
+    }
+
+    Conversation conversation() {
+        return conversation;
+    }
+
+    private void execute(Runnable work) {
+        inbox.add(work);
+        if (isInInbox) {
+            return; // the thread is awake
+        }
         if (state == State.LISTENING) {
             later(process.threadDelay(), this::turn);
         } else if (state == State.PAUSING) {
@@ -190,7 +193,7 @@ final class SimTalk {
 
     /** Says good-bye once everything is given back, as closing the locks does. */
     void close() {
-        post(Conversation::close);
+        conversation.close(unreleased -> {});
     }
 
     private void become(State next) {
@@ -297,9 +300,11 @@ final class SimTalk {
     }
 
     private void doInbox() {
+        isInInbox = true;
         for (Runnable work = inbox.poll(); work != null; work = inbox.poll()) {
             work.run();
         }
+        isInInbox = false;
     }
 
     private void turn() {

@@ -1,16 +1,17 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.spi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.highlander.interleavings.Interleavings;
 import dev.highlander.interleavings.StandingTime;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
-import dev.highlander.spi.Sent;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A hold is read by the child's threads and the watchdog while the session's confirms it. */
 public class HoldInterleavingTest {
@@ -19,16 +20,17 @@ public class HoldInterleavingTest {
     @Test
     public void trust_is_never_seen_to_fall_while_checks_are_confirmed() {
         Interleavings.of(() -> {
-            SessionTrust trust = new SessionTrust(new StandingTime(), 100);
+            Trust trust = new Trust(Lease.DEFAULT, new StandingTime());
+            Trust hold = trust.orFrom(GRANT);
             Thread session = Interleavings.start(() -> {
-                trust.raise(new Sent(20, 0));
-                trust.raise(new Sent(30, 0));
+                trust.extend(new Sent(20, 0));
+                trust.extend(new Sent(30, 0));
             });
-            long first = trust.deadBy(GRANT);
-            long second = trust.deadBy(GRANT);
+            long first = hold.deadBy();
+            long second = hold.deadBy();
             assertTrue(first <= second, first + " then " + second);
             Interleavings.join(session);
-            assertEquals(130, trust.deadBy(GRANT));
+            assertEquals(30 + Lease.DEFAULT.nanos(), hold.deadBy());
         });
     }
 
@@ -36,14 +38,10 @@ public class HoldInterleavingTest {
     public void of_two_that_release_a_hold_one_does() {
         Interleavings.of(() -> {
             AtomicInteger released = new AtomicInteger();
-            PostgresHold hold = new PostgresHold(
-                    1,
-                    Key.number(1),
-                    new Nobody(),
-                    0,
-                    GRANT,
-                    new SessionTrust(new StandingTime(), 100),
-                    (id, ending) -> released.incrementAndGet());
+            Claimants claimants = new Claimants(
+                    Runnable::run, Runnable::run, claim -> {}, (ending, id) -> released.incrementAndGet());
+            claimants.claim(Key.number(1), new Nobody(), claim -> {});
+            Hold hold = claimants.settling(1, 1, new Trust(Lease.DEFAULT, new StandingTime()), 0);
             Thread other = Interleavings.start(hold::release);
             hold.release();
             Interleavings.join(other);
