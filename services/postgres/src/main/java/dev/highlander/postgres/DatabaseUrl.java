@@ -32,8 +32,8 @@ public final class DatabaseUrl {
     /**
      * Reads {@code text}, with the environment of this process.
      *
-     * @throws IllegalArgumentException if it is no URL of a Postgres database, or asks for something that the driver can't
-     *     do; its message says what is wrong and what to write instead
+     * @throws IllegalArgumentException if it is not the URL of a Postgres database, or asks for something that the driver
+     *     can't do; its message says what is wrong and what to write instead
      */
     public static DatabaseUrl parse(String text) {
         return parse(text, System.getenv());
@@ -55,16 +55,19 @@ public final class DatabaseUrl {
     }
 
     /**
-     * Reads the address and the log-in from the present settings of {@code source}; empty if it hides them. It takes no
-     * connection from it.
+     * Reads the address and the log-in from the present settings of {@code source}, without taking a connection from it.
      *
-     * @throws IllegalArgumentException if it is to no Postgres database, or fails to tell
+     * @return empty if the data source hides its settings
+     * @throws IllegalArgumentException if it does not lead to a Postgres database, or reading its settings fails
      */
     public static Optional<DatabaseUrl> of(DataSource source) {
         return DataSourceSettings.read(Objects.requireNonNull(source, "source")).map(DatabaseUrl::new);
     }
 
-    /** {@code jdbc:postgresql://host:port,host:port/database}; user, password and all parameters are properties. */
+    /**
+     * Returns {@code jdbc:postgresql://host:port,host:port/database}. The user, the password and all parameters are
+     * properties.
+     */
     public String jdbcUrl() {
         return parsed.jdbcUrl();
     }
@@ -74,7 +77,10 @@ public final class DatabaseUrl {
         return parsed.warnings();
     }
 
-    /** A copy of all that is not in {@link #jdbcUrl()}, the password included unless it is in a password file. */
+    /**
+     * Returns a copy of all settings that are not in {@link #jdbcUrl()}. It includes the password, unless that is in a
+     * password file.
+     */
     public Properties properties() {
         return parsed.properties();
     }
@@ -99,7 +105,7 @@ public final class DatabaseUrl {
         return new DatabaseUrl(parsed.withProperties(more));
     }
 
-    /** The same with that password. */
+    /** Returns a copy that logs in with {@code password}. */
     public DatabaseUrl withPassword(String password) {
         return new DatabaseUrl(parsed.withPassword(Objects.requireNonNull(password, "password")));
     }

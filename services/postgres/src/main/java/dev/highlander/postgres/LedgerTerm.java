@@ -10,15 +10,15 @@ import java.util.UUID;
  * A term in the ledger.
  *
  * @param key the key
- * @param token its fencing token
+ * @param token the fencing token
  * @param node the name of the node
- * @param run the id of that run of the node
- * @param address where its connection came from, unless that was a socket of the server's machine
+ * @param run the id of the node's run
+ * @param address the client address of the node's connection; empty for a Unix-domain socket
  * @param lease the node's lease
- * @param started when its child was about to be started, by the server's clock
- * @param ended when its child was seen to be down or, for a lost term, when the next one began
- * @param outcome how it ended
- * @param reason why it ended, in a few words; empty unless it ended cleanly
+ * @param started the server's time just before the child started
+ * @param ended the time when the child was seen to be down; for a lost term, the start of the next one
+ * @param outcome how the term ended
+ * @param reason why the term ended, in a few words; empty unless it ended cleanly
  */
 public record LedgerTerm(
         Key key,
@@ -33,11 +33,11 @@ public record LedgerTerm(
         Optional<String> reason) {
     /** How a term ended. */
     public enum Outcome {
-        /** Not yet, as far as the ledger knows. */
+        /** The term has not ended, as far as the ledger knows. */
         HELD,
-        /** Its child was seen to be down before the key was given back. */
+        /** The child was seen to be down before the key was given back. */
         CLEAN,
-        /** Its node crashed, hung, was cut off or had its session ended, and a later term began. */
+        /** The node crashed, hung, was cut off or lost its session, and a later term began. */
         LOST
     }
 }

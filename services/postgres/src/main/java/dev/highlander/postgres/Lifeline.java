@@ -36,21 +36,21 @@ import java.util.function.Predicate;
  */
 public final class Lifeline {
     /**
-     * A further connection replaces the oldest one that has not sent a challenge, or else is closed at once. Neither proves
-     * anything to anybody.
+     * The most connections. Beyond them, a new one replaces the oldest that has sent no challenge, or is closed at once.
+     * Neither can be taken for a death.
      */
     static final int CONNECTIONS = 256;
 
     static final int CONNECTIONS_OF_A_PEER = 32;
-    /** The most peers and troubles that are reported. */
+    /** The most peers, and the most errors, that are reported. */
     private static final int REMARKED = 64;
 
     private static final int BACKLOG = 128;
     private static final long LOOK_MILLIS = 1_000;
-    /** After an error in accepting, such as too many open files. */
+    /** The pause after a failed accept, for instance with too many open files. */
     private static final long PAUSE_NANOS = 200_000_000L;
 
-    /** A connection, with what is still to be written to it. */
+    /** A connection and its unsent output. */
     private static final class Caller {
         private final InetAddress peer;
         private final InetSocketAddress from;
@@ -92,8 +92,8 @@ public final class Lifeline {
     /**
      * Listens until this process ends.
      *
-     * @param run the run as which it answers
-     * @param wanted where; port 0 lets the system choose one
+     * @param run the run as which the lifeline answers
+     * @param wanted the address; port 0 lets the system choose one
      * @param remarks gets sentences for the operator, on the thread that listens
      * @throws IOException with the remedy, if nobody can listen there
      */
@@ -102,7 +102,7 @@ public final class Lifeline {
             throw new IOException("Nobody can listen at " + wanted
                     + ", since this machine has no such address. Give one that it has.");
         }
-        byte[] unused = LifelineProof.answer(
+        LifelineProof.answer(
                 run,
                 LifelineProof.socket(wanted),
                 LifelineProof.socket(wanted),
@@ -114,7 +114,7 @@ public final class Lifeline {
             server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             server.bind(LifelineProof.socket(wanted), BACKLOG);
             server.configureBlocking(false);
-            SelectionKey unusedToo = server.register(selector, SelectionKey.OP_ACCEPT);
+            server.register(selector, SelectionKey.OP_ACCEPT);
             ListenAddress bound = ListenAddress.of((InetSocketAddress) server.getLocalAddress());
             Lifeline lifeline = new Lifeline(run, bound, remarks, server, selector);
             Daemons.shared("highlander-lifeline " + bound, lifeline::listen).start();
@@ -133,12 +133,12 @@ public final class Lifeline {
         }
     }
 
-    /** The address at which it listens, with the actual port. */
+    /** Returns the address at which this lifeline listens, with the actual port. */
     public ListenAddress address() {
         return address;
     }
 
-    /** The run as which it answers. */
+    /** Returns the run as which this lifeline answers. */
     public RunId run() {
         return run;
     }
@@ -160,14 +160,14 @@ public final class Lifeline {
                 try {
                     channel.shutdownOutput();
                 } catch (IOException e) {
-                    // It has ended already.
+                    // The connection has ended already.
                 }
             }
         }
         hungUp.countDown();
         while (server.isOpen()) {
             LockSupport.park(this); // a thread inside the selector would hold up the end of the JVM for 300 ms
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
         }
     }
 
@@ -178,7 +178,7 @@ public final class Lifeline {
                 endAll();
             }
             try {
-                boolean unused = Thread.interrupted(); // whoever sweeps up threads is not to have this one spin
+                Thread.interrupted(); // an interrupted thread would spin
                 selector.select(LOOK_MILLIS);
                 Set<SelectionKey> ready = selector.selectedKeys();
                 for (Iterator<SelectionKey> all = ready.iterator(); all.hasNext(); ) {
@@ -223,7 +223,7 @@ public final class Lifeline {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             Caller caller = new Caller(
                     from, (InetSocketAddress) channel.getLocalAddress(), new LifelineVisitor(System.nanoTime()));
-            SelectionKey unused = channel.register(selector, SelectionKey.OP_READ, caller);
+            channel.register(selector, SelectionKey.OP_READ, caller);
             peers.merge(peer, 1, Integer::sum);
             kept = true;
         } finally {
@@ -233,7 +233,7 @@ public final class Lifeline {
         }
     }
 
-    /** Returns false if all of those callers have sent a challenge. */
+    /** Returns false if all matching callers have sent a challenge. */
     private boolean closeOldestSilent(Predicate<Caller> among) {
         SelectionKey oldest = null;
         for (SelectionKey key : selector.keys()) {
@@ -258,7 +258,7 @@ public final class Lifeline {
                 close(key, caller);
             }
         } catch (IOException e) {
-            close(key, caller); // a peer that is gone is nothing to tell of
+            close(key, caller); // a peer that left is not worth a remark
         }
     }
 
@@ -292,7 +292,7 @@ public final class Lifeline {
     }
 
     private static boolean write(SelectionKey key, Caller caller) throws IOException {
-        int unused = ((SocketChannel) key.channel()).write(caller.out);
+        ((SocketChannel) key.channel()).write(caller.out);
         if (caller.out.hasRemaining()) {
             key.interestOps(SelectionKey.OP_WRITE);
         } else {
@@ -316,7 +316,7 @@ public final class Lifeline {
         try {
             key.channel().close();
         } catch (IOException e) {
-            // It is gone one way or the other.
+            // The connection is gone either way.
         }
         peers.computeIfPresent(caller.peer, (peer, count) -> count > 1 ? count - 1 : null);
     }

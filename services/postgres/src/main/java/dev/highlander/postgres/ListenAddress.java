@@ -68,19 +68,20 @@ public record ListenAddress(InetAddress address, int port) {
     /**
      * Reads {@code 10.0.0.5:7000} or {@code [fd00::5]:7000}.
      *
-     * @throws IllegalArgumentException with the remedy, if it is no such thing
+     * @throws IllegalArgumentException with the remedy, if the text has neither form
      */
     public static ListenAddress parse(String text) {
         Matcher four = V4.matcher(text);
         Matcher literal = four.matches() ? four : V6.matcher(text);
         if (literal.matches()) {
             try {
-                // Literal, so no name is looked up; brackets have it taken for nothing else.
+                // The address is literal, so no name is looked up. The brackets keep an IPv6 address from being taken
+                // for a name.
                 InetAddress address =
                         InetAddress.getByName(literal == four ? literal.group(1) : "[" + literal.group(1) + "]");
                 return new ListenAddress(address, Integer.parseInt(literal.group(2)));
             } catch (UnknownHostException e) {
-                // as below
+                // The exception below explains it.
             }
         }
         throw new IllegalArgumentException("\"" + printable(text)
@@ -93,17 +94,17 @@ public record ListenAddress(InetAddress address, int port) {
         return shown.length() > 80 ? shown.substring(0, 80) + "…" : shown;
     }
 
-    /** Whether only nodes on this machine can dial it. */
+    /** Whether only nodes on this machine can dial this address. */
     public boolean isLoopback() {
         return address.isLoopbackAddress();
     }
 
-    /** Whether this machine has it at the moment. */
+    /** Whether this machine has this address at the moment. */
     boolean isHere() throws SocketException {
         return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     }
 
-    /** As {@link #parse} reads it. */
+    /** Returns the form that {@link #parse} reads. */
     @Override
     public String toString() {
         return (address instanceof Inet6Address ? "[" + address.getHostAddress() + "]" : address.getHostAddress()) + ":"

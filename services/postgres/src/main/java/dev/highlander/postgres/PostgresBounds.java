@@ -23,7 +23,7 @@ import java.util.Optional;
 public record PostgresBounds(Lease lease, Lease longest) {
     private static final long SECOND = 1_000_000_000L;
     /**
-     * With all leases in the order that they need.
+     * Checks the order of the leases.
      *
      * @throws IllegalArgumentException if {@code lease} is longer than {@code longest}
      */
@@ -35,7 +35,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
         }
     }
 
-    /** The same lease on all nodes. */
+    /** Creates the bounds for nodes that all have the same lease. */
     public PostgresBounds(Lease lease) {
         this(lease, lease);
     }
@@ -50,36 +50,37 @@ public record PostgresBounds(Lease lease, Lease longest) {
         return Duration.ofNanos(lease.nanos() - lease.stopBudget() - lease.margin());
     }
 
-    /** The longest time that a child has for such a stop before it is killed, whatever its grace. */
+    /** The longest time that a child has to stop after a loss before it is killed, whatever its grace. */
     public Duration stopBudget() {
         return Duration.ofNanos(lease.stopBudget());
     }
 
-    /** The time by which it is dead, counted from the sending of the last confirmed check. */
+    /** The time by which the child is dead, counted from the sending of the last confirmed check. */
     public Duration childIsDead() {
         return lease.length();
     }
 
     /**
-     * The longest wait of a new holder where nothing proves that the earlier child is down; a key's very first start waits
+     * The longest wait of a new holder if nothing proves that the earlier child is down. A key's very first start waits
      * too.
      */
     public Duration settle() {
         return Duration.ofNanos(longest.settle());
     }
 
-    /** After a clean stop, counted from the child's end: a few round trips, of which this knows nothing. */
+    /** The takeover after a clean stop, counted from the child's end. It is zero, because round trips are not counted. */
     public Duration takeoverAfterCleanStop() {
         return Duration.ZERO;
     }
 
-    /** After the death of the process, which its kernel tells the server: a poll, and the settle. */
+    /** The takeover after a crash, which the node's kernel reports to the server: a poll, and the settle. */
     public Duration takeoverAfterCrash() {
         return longestPoll().plus(settle());
     }
 
     /**
-     * After a freeze, a reset of the machine, or a cut of its network, counted from when the last confirmed check was sent:
+     * The takeover after a freeze, a reset of the machine, or a cut of its network, counted from when the last confirmed
+     * check was sent:
      *
      * <pre>
      *   0.2   leases   the next check is sent; the server gets it, and its reply is lost
@@ -98,7 +99,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
     }
 
     /**
-     * After the server was out of reach for all nodes, counted from when it can be reached again. The longer one of these
+     * The takeover after no node could reach the server, counted from when it is reachable again. The longer of these sums
      * comes first, then the settle:
      *
      * <pre>
@@ -120,22 +121,22 @@ public record PostgresBounds(Lease lease, Lease longest) {
     }
 
     /**
-     * After a restart of the server, which ends all sessions, counted from when it accepts connections again: a pause before
-     * the next attempt to connect, and the settle.
+     * The takeover after a restart of the server, counted from when it accepts connections again. A restart ends all
+     * sessions, so this is a pause before the next attempt to connect, and the settle.
      */
     public Duration takeoverAfterRestart() {
         return longestPause().plus(settle());
     }
 
     /**
-     * After the promotion of a standby, counted from when it accepts connections as the primary: an attempt, in which each
-     * of the {@code hosts} but the last may leave the node without an answer, and the settle.
+     * The takeover after the promotion of a standby, counted from when it accepts connections as the primary. This is one
+     * attempt to connect, and the settle. In that attempt, each of the {@code hosts} but the last may time out.
      */
     public Duration takeoverAfterPromotion(int hosts) {
         return takeoverAfterRestart().plus(Intervals.connectLimit(lease).multipliedBy(hosts - 1L));
     }
 
-    /** All of it as a lock service says it, where a URL names that many hosts. */
+    /** Returns these bounds as a guarantee, for a URL with the given number of {@code hosts}. */
     public Guarantee guarantee(int hosts) {
         Map<Mishap, Duration> takeover = new EnumMap<>(Mishap.class);
         takeover.put(Mishap.CLEAN_STOP, takeoverAfterCleanStop());
@@ -174,11 +175,12 @@ public record PostgresBounds(Lease lease, Lease longest) {
     }
 
     /**
-     * The longest lease with which another node's child starts within {@code takeover} whatever happens to one node;
-     * {@link Lease#MIN} may be too long as well.
+     * Returns the longest lease with which another node's child starts within {@code takeover}, whatever happens to one
+     * node. The result may be shorter than {@link Lease#MIN}.
      */
     public static Duration longestLeaseFor(Duration takeover) {
-        // 2.55 leases and a poll, which is 1.5 s from a lease of 2 s on, and 0.75 of a shorter one.
+        // The worst takeover is 2.55 leases and a poll. A poll takes 1.5 s for a lease of 2 s or more, and 0.75 of a
+        // shorter lease.
         long nanos = takeover.toNanos();
         long longer = (long) ((nanos - Intervals.MOST_JITTER * SECOND) / 2.55);
         long length = longer >= 2 * SECOND ? longer : Math.min(2 * SECOND - 1, (long) (nanos / 3.3));

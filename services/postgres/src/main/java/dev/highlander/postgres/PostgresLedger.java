@@ -36,16 +36,15 @@ public final class PostgresLedger {
     private PostgresLedger() {}
 
     /**
-     * The statements that create the ledger of {@code namespace}, for databases in which nodes may not create tables.
-     * They may be executed again while nodes run. Then they only raise the longest lease. {@link #tables} adds the tables
-     * beside the ledger.
+     * Returns the statements that create the ledger of {@code namespace}, for databases in which nodes may not create
+     * tables. They may be executed again while nodes run. Then they only raise the longest lease. {@link #tables} adds the
+     * tables beside the ledger.
      *
-     * @param namespace whose ledger
-     * @param schema in which schema, which is there
-     * @param longestLease the longest lease that a node may have. After a promotion, and for as long as it is open
-     *     whether nodes without a ledger have left something behind, a node waits 1.25 times that before it starts a
-     *     child
-     * @param roles who may keep it, besides its owner; each gets the least that takes
+     * @param namespace the namespace of the ledger
+     * @param schema an existing schema for the table
+     * @param longestLease the longest lease that a node may have. A node waits 1.25 times this before it starts a child
+     *     after a promotion, and while children of nodes without a ledger may still run
+     * @param roles the roles that may keep the ledger, besides its owner. Each gets only the privileges that it needs
      */
     public static List<String> schema(
             Namespace namespace, String schema, Lease longestLease, Collection<String> roles) {
@@ -74,12 +73,12 @@ public final class PostgresLedger {
     }
 
     /**
-     * Reads the latest terms of a namespace, the latest first; blocks. Of each key about a hundred are kept, and those that
-     * ended in the last thirty days.
+     * Reads the latest terms of a namespace, the latest first. Blocks. The ledger keeps about a hundred terms of each key,
+     * and deletes those that ended more than thirty days ago.
      *
-     * @param url where the server is; the role needs SELECT on the table
-     * @param key of which key, or empty for all
-     * @param limit how many terms at most
+     * @param url the database; the role needs SELECT on the table
+     * @param key one key, or empty for all keys
+     * @param limit the most terms to read
      * @throws UnavailableException if the server can't be asked, or there is no ledger
      */
     public static List<LedgerTerm> history(DatabaseUrl url, Namespace namespace, Optional<Key> key, int limit) {
@@ -96,7 +95,10 @@ public final class PostgresLedger {
         });
     }
 
-    /** The last terms of those locks that have one; of none if the ledger is missing, locked, or not readable for this role. */
+    /**
+     * Reads the last term of each lock that has one. Returns none if the ledger is missing, locked, or not readable for
+     * this role.
+     */
     static Map<LockId, LedgerTerm> lastTerms(Connection connection, Namespace namespace, List<LockId> locks)
             throws SQLException {
         List<LedgerAdmission.Found> found = LedgerAdmission.all(connection, namespace);

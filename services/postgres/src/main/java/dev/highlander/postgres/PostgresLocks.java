@@ -44,11 +44,11 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGProperty;
 
 /**
- * A lock service on the session advisory locks of a Postgres server, 14 or newer: zero or one copies, never two. It
- * needs one connection for all keys, and neither a table nor an extension nor a special role.
+ * A lock service on the session advisory locks of a Postgres server, 14 or newer: zero or one copies, never two. It needs
+ * one connection for all keys, and neither a table nor an extension nor a special role.
  *
- * <p>That rests on a few conditions. There is one primary at a time. Clock rates are within 10 % of each other. A child
- * whose key is lost is down within 0.3 of the lease, or else its JVM halts. All nodes of a namespace have the same
+ * <p>The guarantee rests on a few conditions. There is one primary at a time. Clock rates are within 10 % of each other. A
+ * child whose key is lost is down within 0.3 of the lease, or else its JVM halts. All nodes of a namespace have the same
  * lease. A connection pooler has to pool by session, and is refused otherwise.
  */
 public final class PostgresLocks implements Locks {
@@ -85,16 +85,16 @@ public final class PostgresLocks implements Locks {
     }
 
     /**
-     * On the server at {@code url}, in any of the usual forms of {@code DATABASE_URL}; all else at its default. Returns at
-     * once, whether the server can be reached or not.
+     * Opens the lock service with default settings. Returns at once, whether the server can be reached or not.
      *
-     * @throws IllegalArgumentException if {@code url} is none
+     * @param url the database, in any of the usual forms of {@code DATABASE_URL}
+     * @throws IllegalArgumentException if {@code url} has none of these forms
      */
     public static PostgresLocks connect(String url) {
         return builder().url(url).connect();
     }
 
-    /** With settings of your own. */
+    /** Returns a builder for other settings than the defaults. */
     public static Builder builder() {
         return new Builder();
     }
@@ -117,23 +117,23 @@ public final class PostgresLocks implements Locks {
     }
 
     /**
-     * Computed with this node's own lease. With a ledger, computed with the longest lease that the ledger permits, from
-     * the first connection on.
+     * Returns the guarantee for this node's own lease. With a ledger, it uses the longest lease that the ledger permits,
+     * from the first connection on.
      */
     @Override
     public Guarantee guarantee() {
         return bounds().guarantee(connector.hosts());
     }
 
-    /** The steps of {@link #guarantee}. */
+    /** Returns the times of which {@link #guarantee} consists. */
     public PostgresBounds bounds() {
         return new PostgresBounds(settings.lease(), session.longestLease());
     }
 
     /**
-     * The guarantee on the server at {@code url} with that lease. This needs no connection.
+     * Returns the guarantee for a database and a lease. This needs no connection.
      *
-     * @throws IllegalArgumentException if a setting in the URL contradicts it
+     * @throws IllegalArgumentException if a setting in the URL contradicts the guarantee
      */
     public static Guarantee guarantee(DatabaseUrl url, Lease lease) {
         DriverSettings.refuseContradictions(url.parsed(), new Properties(), lease);
@@ -236,7 +236,7 @@ public final class PostgresLocks implements Locks {
         /**
          * Sets the URL of the server, in any of the usual forms of {@code DATABASE_URL}.
          *
-         * @throws IllegalArgumentException if {@code where} is none
+         * @throws IllegalArgumentException if {@code where} has none of these forms
          */
         public Builder url(String where) {
             return url(DatabaseUrl.parse(where));
@@ -260,7 +260,10 @@ public final class PostgresLocks implements Locks {
             return this;
         }
 
-        /** Properties of the Postgres driver in addition to those of the URL, such as {@code user} and {@code password}. */
+        /**
+         * Sets properties of the Postgres driver in addition to those of the URL, such as {@code user} and {@code
+         * password}.
+         */
         public Builder properties(Properties driverProperties) {
             Properties copy = new Properties();
             copy.putAll(Objects.requireNonNull(driverProperties, "properties"));
@@ -343,8 +346,8 @@ public final class PostgresLocks implements Locks {
         }
 
         /**
-         * The same, with the schema of the table. By default, any schema that has the table is used, or else the first
-         * of the search path in which it may be created.
+         * Works like {@link #ledger()}, and names the schema of the table. By default, any schema that has the table is
+         * used, or else the first of the search path in which the table may be created.
          */
         public Builder ledger(String ofSchema) {
             keepsLedger = true;
@@ -391,7 +394,7 @@ public final class PostgresLocks implements Locks {
          * Names another process that listens in place of this one: a guard, which ends after everything that runs here.
          * This is off by default.
          *
-         * @param guard gives null while there is none, and what is started then is not covered. The session's thread
+         * @param guard gives null while there is no guard. Children that start then are not covered. The session's thread
          *     calls it, so it must return at once
          */
         public Builder guardedBy(Supplier<@Nullable Announcement> guard) {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.postgresql.PGConnection;
 
-/** The messages of a namespace, for a program that is no node, such as a command for operators. */
+/** The messages of a namespace, for a program that is not a node, such as a command for operators. */
 public final class PostgresMessages {
     /** How long a text may wait to be sent. */
     private static final int LOOK_MILLIS = 20;
@@ -33,9 +33,9 @@ public final class PostgresMessages {
     private long sentAt = System.nanoTime();
 
     /**
-     * What is done with the messages.
+     * The work of a program with the messages.
      *
-     * @param <T> what comes of it
+     * @param <T> the result
      */
     @FunctionalInterface
     public interface Visit<T> {

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The notes of a namespace, for a program that is no node, such as a command for operators. They are in a table beside the ledger. All
- * methods block, and each makes a connection of its own. They throw {@link UnavailableException} if the server can't be asked.
+ * The notes of a namespace, for a program that is not a node, such as a command for operators. They are in a table beside
+ * the ledger. All methods block, and each makes a connection of its own. They throw {@link UnavailableException} if the
+ * server can't be asked.
  */
 public final class PostgresNotes implements Notes {
     private final DatabaseUrl url;
@@ -37,13 +38,13 @@ public final class PostgresNotes implements Notes {
      * The statements that make this table alone. {@link PostgresLedger#tables} has all tables.
      *
      * @param schema the schema of the ledger
-     * @param roles who may use it, besides its owner
+     * @param roles the roles that may use the table, besides its owner
      */
     public static List<String> schema(String schema, Collection<String> roles) {
         return SideTables.NOTES.statements(schema, roles);
     }
 
-    /** {@inheritDoc} There is no place for them if the namespace has no ledger, or if this role may not write in it. */
+    /** {@inheritDoc} A note is not kept if the namespace has no ledger, or if this role may not write notes. */
     @Override
     public CompletionStage<Boolean> keep(String id, String text) {
         return CompletableFuture.completedStage(

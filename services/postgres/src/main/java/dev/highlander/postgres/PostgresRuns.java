@@ -25,8 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table beside the ledger, {@code highlander_runs}, that remembers how the runs of commands ended. So a job can be left out that has
- * succeeded on another node a short time ago. All times are the server's.
+ * A table beside the ledger, {@code highlander_runs}, that remembers how the runs of commands ended. So a node can skip a
+ * job that has recently succeeded on another node. All times are the server's.
  *
  * <p>All methods block, for seconds if the server does not answer. Each makes a connection of its own.
  */
@@ -64,7 +64,7 @@ public final class PostgresRuns {
         T on(Connection connection, LedgerTable table) throws SQLException, RefusedException;
     }
 
-    /** For a namespace that has a ledger in the database of {@code url}. */
+    /** Opens the runs of a namespace that has a ledger in the database of {@code url}. */
     public PostgresRuns(DatabaseUrl url, Namespace namespace) {
         this.url = url;
         this.namespace = namespace;
@@ -74,7 +74,7 @@ public final class PostgresRuns {
      * The statements that make this table alone. {@link PostgresLedger#tables} has all tables.
      *
      * @param schema the schema of the ledger
-     * @param roles who may use it, besides its owner
+     * @param roles the roles that may use the table, besides its owner
      */
     public static List<String> schema(String schema, Collection<String> roles) {
         return SideTables.RUNS.statements(schema, roles);
@@ -101,7 +101,7 @@ public final class PostgresRuns {
     }
 
     /**
-     * Remembers a run that ended now, and forgets what is older than thirty days and than the latest success.
+     * Remembers a run that ended now, and forgets the runs that are older than both thirty days and the latest success.
      *
      * @param began when it began by the server's clock, or null if only {@code took} is known
      * @throws UnavailableException as for {@link #lastSuccess}
@@ -114,7 +114,7 @@ public final class PostgresRuns {
             Duration took,
             OptionalInt status,
             boolean succeeded) {
-        int unused = with((connection, table) -> {
+        with((connection, table) -> {
             DatabaseEncoding text = DatabaseEncoding.of(connection);
             LockId lock = LockId.of(key, namespace);
             String insert = "insert into " + table.sql()

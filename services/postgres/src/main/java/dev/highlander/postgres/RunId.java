@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * process that knows it is either the right one, or can read the database. Keep it out of logs.
  */
 public final class RunId {
-    /** Its length in bytes. */
     private static final int BYTES = 16;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -45,7 +44,7 @@ public final class RunId {
         }
     }
 
-    /** 32 hexadecimal digits. */
+    /** Returns the id as 32 hexadecimal digits. */
     public String hex() {
         return HexFormat.of().formatHex(bytes);
     }
@@ -60,7 +59,7 @@ public final class RunId {
         return Arrays.hashCode(bytes);
     }
 
-    /** The first of its digits only, since it is a secret. */
+    /** Returns only the first digits, because the id is a secret. */
     @Override
     public String toString() {
         return hex().substring(0, 6) + "…";

@@ -17,7 +17,7 @@ import javax.net.SocketFactory;
 public final class WakeableSocketFactory extends SocketFactory {
     private final String ticket;
 
-    /** For the driver: {@code ticket} is its setting {@code socketFactoryArg}. */
+    /** Called by the driver. {@code ticket} is its setting {@code socketFactoryArg}. */
     public WakeableSocketFactory(String ticket) {
         this.ticket = ticket;
     }

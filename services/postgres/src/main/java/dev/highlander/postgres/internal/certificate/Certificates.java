@@ -72,20 +72,19 @@ public class Certificates {
         /** Connects. The runner reports {@link Event.Connected}, {@link Event.Refused} or {@link Event.Failed}. */
         record Dial(long connection, ListenAddress to) implements Action {}
 
-        /** Sends these bytes. */
         @SuppressWarnings("ArrayRecordComponent")
         record Challenge(long connection, byte[] bytes) implements Action {}
 
         /** Closes the connection. The runner reports nothing more about it. */
         record HangUp(long connection) implements Action {}
 
-        /** For the log: that run has answered for the first time, so its death would be known. */
+        /** The run has answered for the first time, so its death would be known. This is only logged. */
         record Answers(RunId run) implements Action {}
 
-        /** That run has hung up. It is probably dead and its keys free, but that proves nothing. */
+        /** The run has hung up. It is probably dead and its keys free, but a hang-up proves nothing. */
         record HungUp(RunId run) implements Action {}
 
-        /** That run is dead. */
+        /** The run is certainly dead. */
         record Certified(RunId run) implements Action {}
     }
 
@@ -194,7 +193,7 @@ public class Certificates {
                 .count();
     }
 
-    /** Does what is due by {@code now}. */
+    /** Dials, challenges and gives up connections whose time has come. */
     private void at(long now) {
         for (Line line : lines.values()) {
             if (now < line.wakeAt) {
@@ -207,7 +206,7 @@ public class Certificates {
                     if (line.challenge == null) {
                         challenge(line, now);
                     } else {
-                        failed(line, now); // no answer for a lease: whatever comes now comes too late
+                        failed(line, now); // no answer came within a lease, and a later one would not count
                     }
                 }
             }
@@ -277,7 +276,7 @@ public class Certificates {
             answers(line);
             line.wakeAt = line.askedAt + lease / 5;
         } else {
-            line.answered = false; // somebody else is there, or in between
+            line.answered = false; // another process has the address, or stands between
             failed(line, now);
         }
     }

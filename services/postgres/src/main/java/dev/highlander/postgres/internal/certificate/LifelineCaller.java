@@ -125,7 +125,7 @@ public final class LifelineCaller {
     }
 
     private void turn() throws IOException {
-        boolean unused = Thread.interrupted(); // otherwise select would not wait
+        Thread.interrupted(); // otherwise select would not wait
         long wake = certificates.wakeAt();
         long wait = wake == Long.MAX_VALUE ? LONGEST_WAIT_MILLIS : (wake - now()) / 1_000_000 + 1;
         if (inbox.isEmpty() && wait > 0) {
@@ -190,7 +190,7 @@ public final class LifelineCaller {
             Call call = new Call(dial.connection(), channel);
             calls.put(call.number, call);
             boolean at = channel.connect(LifelineProof.socket(dial.to()));
-            SelectionKey unused = channel.register(selector, at ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, call);
+            channel.register(selector, at ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, call);
             if (at) {
                 connected(call);
             }
@@ -231,7 +231,7 @@ public final class LifelineCaller {
             return;
         }
         try {
-            // So few bytes are sent at once, or something is wrong.
+            // A socket takes so few bytes at once, unless the connection is broken.
             if (call.channel.write(ByteBuffer.wrap(challenge.bytes())) < LifelineProof.CHALLENGE) {
                 hangUp(call.number);
                 on(new Event.Failed(call.number));
@@ -276,7 +276,7 @@ public final class LifelineCaller {
                 channel.close();
             }
         } catch (IOException e) {
-            // It is gone one way or the other.
+            // The connection is gone either way.
         }
     }
 }

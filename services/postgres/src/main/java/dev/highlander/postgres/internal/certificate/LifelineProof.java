@@ -32,7 +32,6 @@ public final class LifelineProof {
         return new InetSocketAddress(at.address(), at.port());
     }
 
-    /** The challenge with that nonce. */
     public static byte[] challenge(byte[] nonce) {
         byte[] challenge = new byte[CHALLENGE];
         System.arraycopy(GREETING, 0, challenge, 0, GREETING.length);
@@ -50,7 +49,7 @@ public final class LifelineProof {
         return true;
     }
 
-    /** The answer of {@code run}, reached at {@code at} by {@code from}, to a whole challenge. */
+    /** Computes the answer of {@code run} to a whole challenge, on a connection from {@code from} to {@code at}. */
     public static byte[] answer(RunId run, InetSocketAddress at, InetSocketAddress from, byte[] challenge) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);

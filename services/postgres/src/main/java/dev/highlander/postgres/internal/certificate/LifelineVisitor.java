@@ -34,9 +34,9 @@ public final class LifelineVisitor {
     public enum Verdict {
         /** More of the challenge has to come. */
         MORE,
-        /** It is whole: {@link #challenge()} is to be answered. */
+        /** The challenge is complete, and {@link #challenge()} needs an answer. */
         ANSWER,
-        /** It is no challenge, or one too many: the connection is to be closed. */
+        /** The bytes are not a challenge, or the peer sends too many. The connection must be closed. */
         FOREIGN
     }
 
@@ -58,27 +58,27 @@ public final class LifelineVisitor {
         return ++inSecond > CHALLENGES_A_SECOND ? Verdict.FOREIGN : Verdict.ANSWER;
     }
 
-    /** How many bytes there are up to the end of a challenge. */
+    /** The number of bytes that the present challenge still lacks. */
     public int missing() {
         return LifelineProof.CHALLENGE - length;
     }
 
-    /** The one that was just found whole. */
+    /** The challenge that has just been completed. */
     public byte[] challenge() {
         return came.clone();
     }
 
-    /** The answer can't be sent at once. It may take as long as a challenge. */
+    /** The answer is being sent. This may take as long as a challenge. */
     public void answering(long now) {
         deadline = now + PATIENCE_NANOS;
     }
 
-    /** The answer is gone. */
+    /** The answer has been sent. */
     public void answered(long now) {
         deadline = now + IDLE_NANOS;
     }
 
-    /** When the connection is to be closed if nothing more comes of it. */
+    /** The time at which a silent connection is closed. */
     public long deadline() {
         return deadline;
     }

@@ -24,7 +24,7 @@ final class OsRefusal {
         // The class has been initialized by now.
     }
 
-    /** Returns false if that is unknown. */
+    /** Whether the connection was refused. Returns false if the message of a refusal is unknown. */
     static boolean isRefusal(ConnectException e) {
         return WORDS != null && Objects.equals(WORDS, e.getMessage());
     }

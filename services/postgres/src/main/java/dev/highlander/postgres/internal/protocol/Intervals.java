@@ -12,7 +12,7 @@ public final class Intervals {
 
     public static final long LONGEST_RETRY_NANOS = SECOND;
 
-    /** The pause where somebody has to change something first. */
+    /** The pause after a refusal that somebody has to fix first. */
     public static final long REFUSED_RETRY_NANOS = 5 * SECOND;
 
     /** Repeated work comes up to half of its interval earlier or later, so that nodes do not work in step. */
@@ -27,12 +27,12 @@ public final class Intervals {
         return lease.length().toMillis() * 11 / 10;
     }
 
-    /** From one try to the next, on average: a second, or half a short lease; in nanoseconds. */
+    /** The average time between two tries, in nanoseconds: a second, or half of a short lease. */
     public static long poll(Lease lease) {
         return Math.min(SECOND, lease.nanos() / 2);
     }
 
-    /** From one check to the next on a node that holds nothing, in nanoseconds. */
+    /** The time between two checks on a node that holds nothing, in nanoseconds. */
     public static long idleHeartbeat(Lease lease) {
         return lease.nanos() / 2;
     }

@@ -23,11 +23,11 @@ final class LastHeard {
     private boolean runnersChanged;
 
     /**
-     * A message that a term starts, or that its child is down.
+     * A {@code run} or a {@code clean}.
      *
-     * @param clean it is down
-     * @param backend whose session said so
-     * @param by who runs it and can be asked whether it lives
+     * @param clean whether the child is down
+     * @param backend the backend that sent the message
+     * @param by the process that runs the child, if it can be asked whether it lives
      */
     record Said(
             boolean clean,
@@ -50,10 +50,10 @@ final class LastHeard {
         runnersChanged = true;
     }
 
-    /** {@code isWanted} is whether somebody here wants that lock. */
+    /** {@code isWanted} is whether a claimant of this node wants the lock. */
     void remember(LockId lock, Said what, boolean isWanted) {
         if (heard.size() < MEMORY || heard.containsKey(lock)) {
-            latest = what.says(latest) ? latest : what; // the same of thousands that began together
+            latest = what.says(latest) ? latest : what; // thousands of terms that began together share one object
             Said before = heard.put(lock, latest);
             if (isWanted) {
                 count(latest, 1);
@@ -74,7 +74,7 @@ final class LastHeard {
         return last == null || last.clean || last.by == null ? null : last.by.run();
     }
 
-    /** The token of the term in which that backend runs that lock's child. */
+    /** Returns the token of the term in which the backend {@code holder} runs the lock's child. */
     OptionalLong token(LockId lock, int holder) {
         Said last = heard.get(lock);
         return last == null || last.clean || last.backend != holder
@@ -90,7 +90,7 @@ final class LastHeard {
         count(heard.get(lock), -1);
     }
 
-    /** Whether {@link #takeRunners} would give others than at the last call. */
+    /** Whether the result of {@link #takeRunners} has changed since its last call. */
     boolean haveRunnersChanged() {
         return runnersChanged;
     }

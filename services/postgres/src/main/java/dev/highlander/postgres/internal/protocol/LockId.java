@@ -32,7 +32,7 @@ public record LockId(int classId, int objId, boolean pair) {
         return pair ? 2 : 1;
     }
 
-    /** Its form in messages: sixteen hexadecimal digits, and a {@code p} for a pair. */
+    /** Returns the lock as messages name it: sixteen hexadecimal digits, and a {@code p} for a pair. */
     public String wire() {
         HexFormat hex = HexFormat.of();
         return hex.toHexDigits(classId) + hex.toHexDigits(objId) + (pair ? "p" : "");

@@ -25,7 +25,7 @@ public sealed interface Message {
         }
     }
 
-    /** Asks all nodes that run something to say so again. */
+    /** Asks all nodes that run children to send {@code run} again. */
     record Ask() implements Message {}
 
     /** The child of this term is down, with everything that it has started. */
@@ -34,7 +34,7 @@ public sealed interface Message {
     /** The lock was given back. */
     record Free(LockId lock) implements Message {}
 
-    /** Asks who holds and who waits. */
+    /** Asks which nodes hold keys, and which wait for them. */
     record Who(long nonce) implements Message {}
 
     /** A text of {@link dev.highlander.lock.Messages}, which this protocol only carries. */

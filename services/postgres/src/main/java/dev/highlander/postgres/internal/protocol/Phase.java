@@ -2,24 +2,27 @@ package dev.highlander.postgres.internal.protocol;
 
 /** The steps of a lock that this session has taken, from the grant to the unlock, in this order. */
 public enum Phase {
-    /** The server has granted it. Messages from before the grant may still arrive. */
+    /** The server has granted the lock. Messages from before the grant may still arrive. */
     GRANTED,
     /** The messages don't prove that every earlier child has stopped. The ledger may prove it. */
     HEARD,
-    /** The ledger is read. */
+    /** The ledger is being read. */
     READING,
-    /** It waits until no earlier child can still run. */
+    /** The hold waits until no earlier child can still run. */
     SETTLING,
-    /** A token is asked for. */
+    /** The request for a token is under way. */
     BEGINNING,
-    /** It has its token, and nobody has been told. */
+    /** The term has its token, and has not been announced yet. */
     BEGUN,
-    /** {@code run} is sent. */
+    /** The request that sends {@code run} is under way. */
     ANNOUNCING,
     /** The child may run. */
     STARTABLE,
-    /** It is given back. If its term has begun, the child has stopped, and the same statement says {@code clean}. */
+    /**
+     * The lock is being given back. If its term has begun, the child has stopped, and the same statement says {@code
+     * clean}.
+     */
     UNLOCKING,
-    /** Its session is over; it only waits for its claimant to give it up. */
+    /** The session is over. The hold only waits for its claimant to release it. */
     GONE
 }

@@ -38,13 +38,14 @@ import org.jspecify.annotations.Nullable;
  * for. Any error ends the session.
  */
 public class PostgresProtocol {
-    /** The most locks in one statement of a session that has few, so that no statement delays a check for long. */
+    /**
+     * The most locks in one statement while the session holds few. This keeps a statement from delaying a check for long.
+     */
     public static final int BATCH = 1000;
 
     /**
-     * At the end of each transaction, the server walks through all locks of the session. So a session that has many may have
-     * this part of them in one statement, which then takes about as long as a check. Otherwise the work would grow with the
-     * square of their number.
+     * A statement may cover 1/PART of the session's locks, and then takes about as long as a check. The server
+     * walks through all locks of the session at the end of each transaction, so fixed batches would cost quadratic time.
      */
     private static final int PART = 8;
 
@@ -59,7 +60,10 @@ public class PostgresProtocol {
     /** The claims of this node for one lock, the next one first, and the hold of one of them. */
     private static final class Contest {
         private final LockId lock;
-        /** Replaced at each change. There may be thousands of contests, and nearly all of them have one claim. */
+        /**
+         * The list is replaced at each change. This saves memory: there may be thousands of contests, nearly all with one
+         * claim.
+         */
         private List<Long> claims = List.of();
 
         private @Nullable Tenure held;
@@ -135,7 +139,7 @@ public class PostgresProtocol {
     }
 
     /**
-     * Names a process in each {@code run} that can be asked whether it lives. Call this before the first connection.
+     * Makes each {@code run} name a process that can be asked whether it lives. Call this before the first connection.
      *
      * @param by gives the process that runs children here at the moment; null if it can't be asked
      */
@@ -182,7 +186,7 @@ public class PostgresProtocol {
         if (closing) {
             return;
         }
-        Long id = claim; // one object, wherever it is kept
+        Long id = claim; // boxed once for all three collections
         if (!diesWithProcess) {
             lasting.add(id);
         }
@@ -201,7 +205,7 @@ public class PostgresProtocol {
         Contest contest = contest(lock);
         contest.leave(claim);
         if (contest.held != null && contest.held.claim == claim && !contest.held.told) {
-            giveUp(contest.held); // released unseen
+            giveUp(contest.held); // the claimant never saw this hold
         }
         forgetIfIdle(lock, contest);
     }
@@ -244,12 +248,14 @@ public class PostgresProtocol {
         return contest == null || contest.held == null ? null : contest.held.phase();
     }
 
-    /** The number of locks in that phase. */
     public int count(Phase phase) {
         return tenures.view(phase).size();
     }
 
-    /** The token of the term in which that backend runs that lock's child, if this session has heard of it. */
+    /**
+     * Returns the token of the term in which the backend {@code holder} runs the lock's child, if this session has heard
+     * of it.
+     */
     public OptionalLong tokenHeard(LockId lock, int holder) {
         return lastHeard.token(lock, holder);
     }
@@ -259,7 +265,7 @@ public class PostgresProtocol {
         return contests.size() > tenures.size() ? OptionalLong.of(latestToken) : OptionalLong.empty();
     }
 
-    // What becomes of the session.
+    // The session.
 
     private void connected(int backendPid, @Nullable Lease ceiling, long now) {
         connected = true;
@@ -298,7 +304,7 @@ public class PostgresProtocol {
         }
     }
 
-    // What is heard.
+    // Notifications and certificates.
 
     private void heard(int sender, String payload, long now) {
         Message message = Message.parse(payload);
@@ -346,7 +352,7 @@ public class PostgresProtocol {
         }
     }
 
-    /** That run is certainly dead. So are the children of all terms that it ran last. */
+    /** A dead run's children are dead too, so the settles that wait for them end. */
     private void certified(RunId run, long now) {
         if (certified.size() < LastHeard.MEMORY) {
             certified.add(run);
@@ -358,7 +364,7 @@ public class PostgresProtocol {
         }
     }
 
-    /** That run may be dead, so its keys may come free at any moment. They are tried often for a while. */
+    /** The keys of a run that has hung up may become free at any moment, so they are tried often for a while. */
     private void hungUp(RunId run, long now) {
         tries.soon(
                 contests.keySet().stream()
@@ -408,7 +414,7 @@ public class PostgresProtocol {
         return held.after != null && certified.contains(held.after);
     }
 
-    // What to do next.
+    // Requests.
 
     /** The request to execute now, if any is due. */
     private @Nullable Request next(long now) {
@@ -518,7 +524,7 @@ public class PostgresProtocol {
         return locks.isEmpty() ? null : new Request.Try(locks);
     }
 
-    /** Whether somebody here wants it, and nobody has it. */
+    /** Whether a claimant of this node wants the lock, and none has it. */
     private boolean isOpen(LockId lock) {
         Contest contest = contests.get(lock);
         return contest != null && contest.held == null;
@@ -544,7 +550,7 @@ public class PostgresProtocol {
         return wake;
     }
 
-    // What came of it.
+    // Replies.
 
     private void reply(Request request, Reply reply, Sent sent, long now) {
         if (!connected) {
@@ -559,7 +565,7 @@ public class PostgresProtocol {
         } else if (request instanceof Request.Read && reply instanceof Reply.Checked checked && !checked.good()) {
             distrust(ProtocolProblems.inRecovery());
         } else if (request instanceof Request.Open && reply instanceof Reply.Checked) {
-            // It is written, or another node was faster.
+            // The namespace is open, by this request or by a faster node.
         } else if (request instanceof Request.Try && reply instanceof Reply.Got got) {
             got(got, sent, now);
         } else if (request instanceof Request.Begin begin && reply instanceof Reply.Began began) {
@@ -567,7 +573,7 @@ public class PostgresProtocol {
         } else if (request instanceof Request.Begin && reply instanceof Reply.HeldElsewhere elsewhere) {
             postpone(elsewhere.locks(), now);
         } else if (request instanceof Request.Ask && reply instanceof Reply.Checked) {
-            // It is heard, or nobody is there.
+            // The running nodes answer by notifications.
         } else if (request instanceof Request.Run run && reply instanceof Reply.Did did) {
             ran(run, did);
         } else if (request instanceof Request.Clean clean && reply instanceof Reply.Did did) {
@@ -730,7 +736,7 @@ public class PostgresProtocol {
         Contest contest = contest(held.lock);
         contest.held = null;
         if (contest.leave(held.claim)) {
-            contest.join(held.claim); // to the end: others in this process come first
+            contest.join(held.claim); // other claimants of this process come first next time
         }
         wantNow(held.lock);
         forgetIfIdle(held.lock, contest);

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lock the key's lock
  * @param key the key
- * @param standing how the node stands to the key
- * @param token the term's token, where the node runs it
- * @param since since when, where the node runs it
+ * @param standing whether the node waits for the key, holds it or runs it
+ * @param token the term's token, if the node runs the key
+ * @param since the start of the term, if the node runs the key
  */
 public record Presence(LockId lock, Key key, Standing standing, OptionalLong token, Optional<Instant> since) {
     public enum Standing {
-        /** The node wants it. */
+        /** The node waits for the key. */
         WAITING,
-        /** The node holds it and does not run it yet, or not any more. */
+        /** The node holds the key, and does not run its child yet or any more. */
         HOLDING,
-        /** The node may run it. */
+        /** The node may run the child. */
         RUNNING
     }
 

@@ -3,34 +3,34 @@ package dev.highlander.postgres.internal.protocol;
 import java.util.Map;
 import java.util.Set;
 
-/** The reply to a request. An error or a warning is no reply, and ends the session. */
+/** The reply to a request. An error or a warning is not a reply, and ends the session. */
 public sealed interface Reply {
     /**
-     * To a try: the locks that were got.
+     * Answers a try with the granted locks.
      *
      * @param primary false on a server in recovery, whose locks are worthless
-     * @param mark the number of the last {@code mark} that this session has said
+     * @param mark the number of the last {@code mark} that this session has sent
      */
     record Got(Set<LockId> locks, boolean primary, long mark) implements Reply {}
 
-    /** To a begin: the token of each lock that this session holds. */
+    /** Answers a begin with the token of each lock that this session holds. */
     record Began(Map<LockId, Long> tokens) implements Reply {}
 
-    /** To a begin: no term has begun, because another lock service holds the keys of these locks. */
+    /** Answers a begin: no term has begun, because another lock service holds the keys of these locks. */
     record HeldElsewhere(Set<LockId> locks) implements Reply {}
 
-    /** To a run, a clean or an unlock: the locks for which it was done. */
+    /** Answers a run, a clean or an unlock with the locks for which it was done. */
     record Did(Set<LockId> locks) implements Reply {}
 
-    /** To a read: what the ledger says. */
+    /** Answers a read with the rows of the ledger. */
     record Read(LedgerView ledger) implements Reply {}
 
     /**
-     * To all but a try, a beat, a clean and an unlock: the server has done nothing, because it has no room or a lock is in
-     * the way.
+     * The server has done nothing, because it has no room or a lock is in the way. Tries, beats, cleans and unlocks never
+     * get this reply.
      */
     record NotNow() implements Reply {}
 
-    /** To a beat, an ask or an open, or to a read on a server in recovery: whether all is as it should be. */
+    /** Answers a beat, an ask or an open with whether all is well. A read on a server in recovery gets it too. */
     record Checked(boolean good) implements Reply {}
 }

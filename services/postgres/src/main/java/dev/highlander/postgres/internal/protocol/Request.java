@@ -6,28 +6,28 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement that the runner has to execute. Each is a transaction of its own. */
 public sealed interface Request {
-    /** The locks that it is about, in their order. */
+    /** The locks of this request, in their order. */
     default List<LockId> locks() {
         return List.of();
     }
 
-    /** Try these locks, none of which this session holds. If any is granted, say {@code mark} with a new number. */
+    /** Tries locks that this session does not hold. If any is granted, it sends {@code mark} with a new number. */
     record Try(List<LockId> locks) implements Request {}
 
-    /** Read what the ledger says of these locks, which this session holds. */
+    /** Reads the ledger's rows of locks that this session holds. */
     record Read(List<LockId> locks) implements Request {}
 
     /**
-     * Give a token to each of these locks that this session holds, and write what has to last. If commits wait for standbys,
-     * they have it before the reply comes.
+     * Gives a token to each of these locks that this session holds, and writes it durably. If commits wait for standbys,
+     * the standbys have the token before the reply comes.
      *
      * @param after the greatest token of an earlier term of these locks; {@link Long#MAX_VALUE} if it is not known
      */
     record Begin(List<LockId> locks, long after) implements Request {}
 
     /**
-     * Say {@code run} for each of these terms whose lock this session holds; {@code by} whom, if that can be asked. It waits
-     * for nobody, so that others who say something need not wait for it.
+     * Sends {@code run} for each of these terms whose lock this session holds. The message names the process {@code by},
+     * if there is one. The commit waits for no disk and no standby, because all other notifications wait for it.
      */
     record Run(List<Term> terms, @Nullable Announcement by) implements Request {
         @Override
@@ -36,15 +36,15 @@ public sealed interface Request {
         }
     }
 
-    /** Ask those who run something to say so again. */
+    /** Asks all nodes that run children to send {@code run} again. */
     record Ask() implements Request {}
 
-    /** Check that the server is a primary and that this session holds the locks of that digest. */
+    /** Checks that the server is a primary, and that this session holds the locks with the given digest. */
     record Beat(String digest) implements Request {}
 
     /**
-     * Say {@code clean} and {@code free} for each of these terms whose lock this session holds, and give the lock back.
-     * Nobody else can take it before both are said.
+     * Sends {@code clean} and {@code free} for each of these terms whose lock this session holds, and gives the lock back.
+     * Nobody else can take the lock before both messages are sent.
      */
     record Clean(List<Term> terms) implements Request {
         @Override
@@ -53,10 +53,10 @@ public sealed interface Request {
         }
     }
 
-    /** Write in the ledger that its namespace is open in the server's history. */
+    /** Writes in the ledger that its namespace is open in the server's history. */
     record Open() implements Request {}
 
-    /** Give back these locks, whose terms have not begun, and say {@code free} for each. */
+    /** Gives back locks whose terms have not begun, and sends {@code free} for each. */
     record Unlock(List<LockId> locks) implements Request {}
 
     /**

@@ -27,15 +27,15 @@ final class Tenures {
         final boolean lasts;
 
         long startNotBefore = Long.MAX_VALUE;
-        /** The run whose death would make it startable. */
+        /** The run whose death would end the settle. */
         @Nullable
         RunId after;
-        /** The run that was announced for it. */
+        /** The process that this term's {@code run} named. */
         @Nullable
         Announcement by;
 
         long token;
-        /** Its claimant knows of it. */
+        /** Whether the claimant has been told of the grant. */
         boolean told;
 
         private Phase phase = Phase.GRANTED;
@@ -65,7 +65,7 @@ final class Tenures {
     private final Set<Tenure> givenUp = new LinkedHashSet<>();
     private @Nullable String digest;
 
-    /** {@code leaseLock} is one that every session has, whatever it holds. */
+    /** Every session holds {@code leaseLock}, so the digest includes it. */
     Tenures(LockId leaseLock) {
         this.leaseLock = leaseLock;
     }
@@ -112,17 +112,17 @@ final class Tenures {
         return List.copyOf(tenures.values());
     }
 
-    /** A copy of those in that phase, so they may change meanwhile. */
+    /** Returns a copy, so the caller may change the tenures' phases. */
     List<Tenure> in(Phase phase) {
         return List.copyOf(byPhase(phase));
     }
 
-    /** The same without a copy. Do not change any of them meanwhile. */
+    /** Returns a view. The caller must not change any phase while it iterates. */
     Collection<Tenure> view(Phase phase) {
         return byPhase(phase);
     }
 
-    /** The first {@code most} that are in that phase and fit. */
+    /** Returns the first {@code most} tenures that are in the phase and fit. */
     List<Tenure> in(Phase phase, int most, Predicate<Tenure> fits) {
         return first(byPhase(phase), most, fits);
     }

@@ -23,7 +23,7 @@ final class TrySchedule {
     private final Set<LockId> freedSoon = new LinkedHashSet<>();
     private long lookAt = Long.MAX_VALUE;
     private long nextLook;
-    /** Whether all were tried since the last look. */
+    /** Whether all locks were tried since the last look. */
     private boolean triedAll;
 
     /** {@code random} gives numbers in [0, 1). */
@@ -53,7 +53,10 @@ final class TrySchedule {
         soon(List.of(lock), now + SECOND_TRY_NANOS);
     }
 
-    /** These may soon come free, perhaps all at once. From {@code from} on, one at a time is tried, often and in turn. */
+    /**
+     * These locks may soon become free, perhaps all at once. Starting at {@code from}, they are tried often, one at a time
+     * and in turn.
+     */
     void soon(Collection<LockId> locks, long from) {
         freedSoon.addAll(locks);
         if (!freedSoon.isEmpty()) {
@@ -71,7 +74,7 @@ final class TrySchedule {
         lookAt = Long.MAX_VALUE;
     }
 
-    /** If one of them was free, the others are probably free, too. */
+    /** If one of the expected locks was free, the others are probably free, too. */
     void got(Collection<LockId> locks) {
         boolean freed = false;
         for (LockId lock : locks) {
@@ -113,7 +116,7 @@ final class TrySchedule {
         } else {
             LockId next = freedSoon.iterator().next();
             freedSoon.remove(next);
-            freedSoon.add(next); // to the end, because others may come free before it
+            freedSoon.add(next); // this lock goes to the end, because others may become free before it
             tryNow.add(next);
             triedAll = false;
             lookAt = now + nextLook;
@@ -121,7 +124,7 @@ final class TrySchedule {
         }
     }
 
-    /** A second, half of it more or less so that nodes do not poll in step; slower when it takes several statements. */
+    /** About a second, with jitter so that nodes do not poll in step. It is longer if a poll takes several statements. */
     private long pollInterval(int locks) {
         long statements = 1L + (locks - 1) / PostgresProtocol.BATCH;
         return Intervals.jittered(Intervals.poll(lease) * Math.max(1, statements), random.getAsDouble());

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /**
- * The checks that a new session passes before anything is trusted to it. Each has its own {@link Problems problem}.
+ * The checks that a new session passes before it may hold locks. Each has its own {@link Problems problem}.
  *
- * <p>The settings make the server end the session of a silent node soon after its lease. They only make takeovers
- * faster. Safety rests on the settle of the new holder, whatever the server does.
+ * <p>The settings make the server end the session of a silent node soon after its lease. They only make takeovers faster.
+ * Safety rests on the settle of the new holder, whatever the server does.
  */
 public final class Admission {
     /** CockroachDB and others give their own name. YugabyteDB adds to the version. */
@@ -29,7 +29,7 @@ public final class Admission {
     private final SessionSettings settings;
     private final PoolerCheck poolerCheck;
 
-    /** A session whose server is not the one that the driver has logged in to has to pass {@code poolerCheck}. */
+    /** {@code poolerCheck} runs if the session's backend is not the one to which the driver has logged in. */
     Admission(Connection connection, SessionSettings settings, PoolerCheck poolerCheck) {
         this.connection = connection;
         this.settings = settings;
@@ -41,12 +41,11 @@ public final class Admission {
      *
      * @param backend the number of the session's backend
      * @param timeline how to read the timeline of the server
-     * @param ledger the ledger that it keeps, or null
+     * @param ledger the ledger that the session keeps, or null
      */
     record Admitted(
             int backend, Timeline timeline, @Nullable LedgerAccess ledger) {}
 
-    /** Readies the session. */
     Admitted admit() throws Exception {
         // Warnings of the log-in do not matter here. A collation of another version causes one each time.
         connection.clearWarnings();
@@ -77,8 +76,8 @@ public final class Admission {
     }
 
     /**
-     * Readies a new connection, of a node or of a visitor. Puts the server's own functions first in the search path, and has the
-     * server end the session if its client is cut off.
+     * Prepares a new connection of a node or a visitor. The server's own functions come first in the search path, and the
+     * server ends the session if its client is cut off.
      */
     public static void callServersOwn(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
@@ -89,8 +88,8 @@ public final class Admission {
     }
 
     /**
-     * Has the server end the session after a silence of {@code planned} and a default lease. A session behind a pooler is left
-     * alone, because the setting might reach other clients.
+     * Makes the server end the session after a silence of {@code planned} and a default lease. A session behind a pooler
+     * is left alone, because the setting might reach other clients.
      */
     public static void limitSilence(Connection connection, Duration planned) throws SQLException {
         long millis =
@@ -99,7 +98,6 @@ public final class Admission {
         Query.one(connection, Sql.LIMIT_SILENCE + " and pg_backend_pid() = ?", Long.toString(millis), backend);
     }
 
-    /** Listens to a channel. */
     public static void listen(Statement statement, String channel) throws SQLException {
         // This drops notifications that nobody reads any more. Otherwise older servers, such as 14.20 and 17.7, refuse
         // to listen (58P01) if the transaction of one of them is frozen.
@@ -120,7 +118,7 @@ public final class Admission {
         return null;
     }
 
-    /** Tries what a start will need. So a server that refuses it is found before a key is taken. */
+    /** Tries the functions that a start needs, so that a refusal shows before a key is taken. */
     private Timeline timeline() throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(Sql.EMIT);
@@ -211,7 +209,7 @@ public final class Admission {
         }
     }
 
-    /** {@code theirs} is another node's lease, negative if that one keeps the ledger. */
+    /** {@code theirs} is another node's lease. It is negative if that node keeps the ledger. */
     private void refuseOther(int theirs) throws RefusedException {
         if (!settings.keepsLedger()) {
             throw new RefusedException(

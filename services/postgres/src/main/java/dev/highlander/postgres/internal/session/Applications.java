@@ -21,16 +21,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether another application claims the same keys. Only one of the two would run its singletons, and the other would
- * wait in silence.
+ * Finds out whether another application claims the same keys. Only one of the two would run its singletons, and the other
+ * would wait in silence.
  *
- * <p>A node introduces itself with {@code app NAME}. Nodes of other applications answer with {@code keys NAME LOCK…}, and whoever
- * finds a key of its own there says so in the same way. Nodes of earlier versions ignore both. Numbered keys don't count, because
- * they exist to be shared. Has no threads, no I/O and no clock.
+ * <p>A node introduces itself with {@code app NAME}. Nodes of other applications answer with {@code keys NAME LOCK…}. A
+ * node that finds one of its keys there replies in the same way. Nodes of earlier versions ignore both. Numbered keys
+ * don't count, because they exist to be shared. This class has no threads, no I/O and no clock.
  */
 public final class Applications {
     private static final long SECOND_NANOS = 1_000_000_000L;
-    /** A node that has just met another application asks again this often, to see whether it is still there. */
+    /** A node that has met another application asks again this often, to see whether the application is still there. */
     private static final long AGAIN_NANOS = 60 * SECOND_NANOS;
 
     private static final long FORGOTTEN_NANOS = 3 * AGAIN_NANOS;
@@ -46,7 +46,7 @@ public final class Applications {
     /** A version, or the hash of a commit. */
     private static final Pattern VERSION = Pattern.compile("[-_.](v?[0-9]|[0-9a-f]{7,40}\\b).*");
 
-    /** Many applications are started by such a jar or class, so its name tells none from the others. */
+    /** Jars and classes that start many applications, so that their names identify none. */
     private static final Pattern LAUNCHER =
             Pattern.compile("app|application|jboss-modules|main|quarkus-run|server|service|start"
                     + "|(com\\.sun|io\\.quarkus|jdk|org\\.(apache|codehaus|eclipse|jboss|springframework))\\..*");
@@ -75,8 +75,8 @@ public final class Applications {
     }
 
     /**
-     * The main class of this JVM, or its jar without a version. If that is a launcher, the package that calls this. Null if
-     * nothing tells the application.
+     * Returns the main class of this JVM, or its jar without a version. For a launcher, it returns the caller's package.
+     * Returns null if nothing identifies the application.
      */
     public static @Nullable String ofThisJvm() {
         List<String> callers = StackWalker.getInstance()
@@ -135,7 +135,7 @@ public final class Applications {
         try {
             other = URLDecoder.decode(words[1], StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            return; // Not from a node.
+            return; // The message is not from a node.
         }
         Set<LockId> news = new HashSet<>();
         for (int i = 2; i < words.length && met.size() < MOST_MET; i++) {

@@ -7,7 +7,7 @@ import org.postgresql.PGConnection;
 
 /** Makes new connections. One session uses each of them and closes it. */
 public interface Connector {
-    /** May block for {@code timeoutMillis}, or for as long as a source of the user's own takes. */
+    /** May block for {@code timeoutMillis}. A function of the user may take longer. */
     Link connect(long timeoutMillis) throws Exception;
 
     /** Ends the attempt of another thread if that is possible, and makes all later ones fail. */
@@ -43,17 +43,17 @@ public interface Connector {
             giveBack();
         }
 
-        /** Closes the socket without a word. */
+        /** Closes the socket without telling the server. */
         void abort() {
             try {
                 connection.abort(Runnable::run);
             } catch (SQLException | RuntimeException e) {
-                // It is not used any more.
+                // Nobody uses the connection any more.
             }
             giveBack();
         }
 
-        /** Otherwise a pool would count it as in use for ever. */
+        /** Closes the pool's handle, or the pool would count the connection as in use for ever. */
         private void giveBack() {
             try {
                 connection.close();
@@ -65,7 +65,7 @@ public interface Connector {
 
     /** Ends a wait for notifications from another thread. */
     interface Waker {
-        /** Can't end a wait, so waits must be short. */
+        /** This waker can't end a wait, so waits must be short. */
         Waker NONE = new Waker() {
             @Override
             public void wake() {}

@@ -55,7 +55,7 @@ public final class Conversation {
     private final Map<Long, Granted> grantsByHold = new LinkedHashMap<>(); // the oldest grant first
     private final Map<LockId, Key> keysByLock = new HashMap<>();
     private final Map<LockId, String> endings = new HashMap<>();
-    /** The actions that {@link #next} carries out, after it has seen all withdrawals that came before. */
+    /** The actions that {@link #next} has yet to carry out. They wait, so that withdrawals in the inbox come first. */
     private final List<Action> pending = new ArrayList<>();
 
     private @Nullable Set<Announcement> runners;
@@ -63,7 +63,7 @@ public final class Conversation {
     private OptionalLong question = OptionalLong.empty();
     private Consumer<String> texts = text -> {};
     private @Nullable Applications applications;
-    /** The claimed keys that have names; null after a change. Never changed, only replaced. */
+    /** The claimed keys that have names; null after a change. The map is replaced, never changed. */
     private @Nullable Map<LockId, Key> namedKeys;
 
     private record Claimed(Key key, LockId lock) {}
@@ -90,7 +90,7 @@ public final class Conversation {
         applications = others;
     }
 
-    /** {@code listener} is told each text of {@link dev.highlander.lock.Messages} that arrives. */
+    /** {@code listener} gets each text of {@link dev.highlander.lock.Messages} that arrives. */
     void listenToTexts(Consumer<String> listener) {
         texts = listener;
     }
@@ -154,7 +154,7 @@ public final class Conversation {
         return 2 * Intervals.poll(lease) * (1 + claims.size() / PostgresProtocol.BATCH);
     }
 
-    /** For the ledger: how the term of a lock ended, in a few words. */
+    /** Returns a few words for the ledger on how the term of a lock ended. */
     String endingOf(LockId lock) {
         return endings.getOrDefault(lock, "stopped");
     }
@@ -170,12 +170,10 @@ public final class Conversation {
         on(new Event.Close());
     }
 
-    /** The token of the term in which that backend runs that lock's child, if this session has heard of it. */
     OptionalLong tokenHeard(LockId lock, int holder) {
         return protocol.tokenHeard(lock, holder);
     }
 
-    /** The greatest token that others have announced for keys wanted here; empty if this node waits for no key. */
     OptionalLong tokenToExceed() {
         return protocol.tokenToExceed();
     }
@@ -188,19 +186,17 @@ public final class Conversation {
                 .findFirst();
     }
 
-    /** The runs that last said they run a key that is wanted here, if they have changed since the last call. */
+    /** Returns the processes to watch, if they have changed since the last call. */
     public Optional<Set<Announcement>> takeRunners() {
         Optional<Set<Announcement>> taken = Optional.ofNullable(runners);
         runners = null;
         return taken;
     }
 
-    /** That run may be dead, and its keys free. */
     public void hungUp(RunId run) {
         on(new Event.HungUp(run));
     }
 
-    /** That run is certainly dead. */
     public void certified(RunId run) {
         on(new Event.Certified(run));
     }
@@ -209,7 +205,7 @@ public final class Conversation {
         return protocol.isFinished();
     }
 
-    /** {@code ledger} is the one that the session keeps, or null. */
+    /** {@code ledger} is null for a session without a ledger. */
     public void connected(int backend, @Nullable LedgerAccess ledger) {
         trust = new Trust(lease, time);
         on(new Event.Connected(backend, ledger == null ? null : ledger.ceiling()));
@@ -218,13 +214,13 @@ public final class Conversation {
         }
     }
 
-    /** The socket is closed. All claimants are told that do not know it yet. */
+    /** Tells all claimants of their loss. Call this after the socket is closed. */
     public void disconnected(Loss why) {
         on(new Event.Disconnected(why));
         try {
             carryOut();
         } catch (RefusedException e) {
-            // It only asks to close the socket.
+            // The exception only asks to close the socket, which is closed already.
         }
         keysByLock.clear();
         endings.clear();
@@ -277,14 +273,14 @@ public final class Conversation {
         return named;
     }
 
-    /** The question about holders and waiting nodes, if it came since the last call. */
+    /** Returns the nonce of a question about holders and waiting nodes, if one came since the last call. */
     OptionalLong takeQuestion() {
         OptionalLong taken = question;
         question = OptionalLong.empty();
         return taken;
     }
 
-    /** The answer, for at most {@link PostgresProtocol#BATCH} keys. */
+    /** Returns the answer to that question, for at most {@link PostgresProtocol#BATCH} keys. */
     List<Presence> presences() {
         Map<LockId, Presence> all = new LinkedHashMap<>();
         for (Granted granted : grantsByHold.values()) {
@@ -310,9 +306,9 @@ public final class Conversation {
     }
 
     /**
-     * A request was answered.
+     * Reports a reply.
      *
-     * @param sent read before anything of it was sent, since trust counts from there
+     * @param sent the time before any part of the request was sent, because trust counts from there
      * @param came the notifications that had come by the time of the reply
      */
     public void replied(Request request, Reply reply, Sent sent, List<SessionConnection.Notification> came) {

@@ -14,10 +14,10 @@ import org.postgresql.PGConnection;
  * @param plain whether the database takes any text as it is
  */
 public record DatabaseEncoding(boolean plain) {
-    /** For the names of sessions. The server keeps them in ASCII, whatever the encoding of the database. */
+    /** The encoding of sessions' names. The server keeps them in ASCII, whatever the encoding of the database. */
     private static final DatabaseEncoding ASCII = new DatabaseEncoding(false);
 
-    /** The server cuts off what is longer. */
+    /** The server truncates longer names. */
     private static final int LONGEST_SESSION = 63;
 
     private static final String GAP = "..";

@@ -71,7 +71,7 @@ final class JdbcNeighbours {
         }
     }
 
-    /** Returns those of {@code locks} whose keys a living node holds in the tables. */
+    /** Returns the locks among {@code locks} whose keys a living node holds in the tables. */
     Set<LockId> held(Connection connection, List<LockId> locks) throws SQLException {
         if (schemas.isEmpty()) {
             held.clear();

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@link Admission} for the ledger. It finds the table, or creates it if this role may, and refuses one
- * that can't be relied on. It comes after the lease locks were compared.
+ * The part of {@link Admission} for the ledger. It finds the table, or creates it if this role may, and refuses one that
+ * can't be relied on. It runs after the lease locks were compared.
  */
 public final class LedgerAdmission {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
@@ -70,11 +70,11 @@ public final class LedgerAdmission {
         try (Statement statement = connection.createStatement()) {
             // Plans are made once, on a table that may be empty then.
             statement.execute("set enable_seqscan = off");
-            // Each statement sees what was committed before it began, and fails for no other session's sake.
+            // Each statement sees all earlier commits, and never fails because of a concurrent session.
             statement.execute("set default_transaction_isolation = 'read committed'");
             // Somebody else's lock on the table must not end the session, because keys without changes need no table.
             statement.execute("set lock_timeout = " + lockMillis);
-            // Rows that a policy hides are an error rather than no rows.
+            // Rows that a policy hides must cause an error, and not look like missing rows.
             statement.execute("set row_security = off");
             // The types of columns are compared by their names.
             statement.execute("set quote_all_identifiers = off");
@@ -143,8 +143,8 @@ public final class LedgerAdmission {
     }
 
     /**
-     * One node after the other: if two come at once, the second finds the table of the first. The lock belongs to the
-     * session, because the server ends a silent session, but not a silent transaction. An error ends the session, too.
+     * Creates the table under a lock, so that of two nodes the second finds the table of the first. The lock belongs to
+     * the session, because the server ends a silent session, but not a silent transaction. An error ends the session, too.
      */
     private void create(LedgerTable table) throws SQLException, RefusedException {
         String lock = "(" + Channels.nodes(namespace) + ", 0)";

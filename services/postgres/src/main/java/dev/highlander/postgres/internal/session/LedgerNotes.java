@@ -60,7 +60,7 @@ public final class LedgerNotes {
         return true;
     }
 
-    /** Asks without an error, since the server would log it. */
+    /** Checks privileges without causing an error, because the server would log the error. */
     private boolean may(String privileges) throws SQLException {
         String look = "select bool_and(has_table_privilege(to_regclass(?), p))::text from unnest(?::text[]) p";
         return "true".equals(Query.one(connection, look, table.sql(), "{" + privileges + "}"));

@@ -10,7 +10,7 @@ import java.util.List;
 public final class LedgerProblems {
     private LedgerProblems() {}
 
-    /** To a node without it. */
+    /** This node has no ledger, but the namespace has one. */
     static Problem keptByOthers(String where) {
         return new Problem(
                 "LEDGER_KEPT",
@@ -20,7 +20,7 @@ public final class LedgerProblems {
                         + " ledger up, stop all nodes of the namespace and drop the table.");
     }
 
-    /** To a node without it, which has seen one that keeps it. */
+    /** This node has no ledger, and has seen a node that keeps one. */
     static Problem othersKeepOne(long theirsMillis) {
         return new Problem(
                 "LEDGER_KEPT",
@@ -30,7 +30,7 @@ public final class LedgerProblems {
                 "Give this node the ledger as well: ledger() in the library, --ledger on the command line.");
     }
 
-    /** To a node that keeps it. */
+    /** This node keeps the ledger, and has seen a node without one. */
     static Problem othersKeepNone(long theirsMillis) {
         return new Problem(
                 "LEDGER_NOT_KEPT",

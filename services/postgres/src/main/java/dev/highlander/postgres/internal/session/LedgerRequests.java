@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Executes the requests that are different where there is a ledger. Used by one thread. */
+/** Executes the requests that differ with a ledger. Used by one thread. */
 final class LedgerRequests {
     private final SessionConnection connection;
     private final LedgerAccess access;
@@ -121,7 +121,7 @@ final class LedgerRequests {
         return connection.tokens(statement, locks);
     }
 
-    /** Returns the locks whose terms it has ended. */
+    /** Returns the locks whose terms have ended. */
     Set<LockId> clean(Request.Clean clean) throws SQLException, RefusedException {
         List<LockId> locks = clean.locks();
         String tokens = Query.array(clean.terms(), Request.Term::token);

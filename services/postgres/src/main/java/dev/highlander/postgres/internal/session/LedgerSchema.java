@@ -10,7 +10,7 @@ public final class LedgerSchema {
     /** The privileges that a node needs on the table. */
     static final List<String> PRIVILEGES = List.of("SELECT", "INSERT", "UPDATE", "DELETE");
 
-    /** Its columns in their order, each with its type as {@code format_type} says it. */
+    /** The columns in their order, each with its type as {@code format_type} prints it. */
     static final List<String> COLUMNS = List.of(
             "classid integer",
             "objid integer",
@@ -29,7 +29,7 @@ public final class LedgerSchema {
             "how text",
             "reason text");
 
-    /** The state of an error for a lack of privileges. */
+    /** The SQLSTATE for missing privileges. */
     public static final String NOT_ALLOWED = "42501";
 
     private LedgerSchema() {}
@@ -41,7 +41,7 @@ public final class LedgerSchema {
         return all;
     }
 
-    /** {@code ceiling} is the longest lease that a node may have; one that is there is raised to it, never lowered. */
+    /** {@code ceiling} is the longest lease that a node may have. An existing ceiling is raised to it, and never lowered. */
     public static List<String> statements(LedgerTable table, Lease ceiling) {
         String ledger = table.sql();
         List<String> all = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class LedgerSchema {
         return all;
     }
 
-    /** The grants that {@code role} needs to write in it. */
+    /** The grants that {@code role} needs to write in the ledger. */
     static List<String> grants(LedgerTable table, String role) {
         String to = " to " + LedgerTable.quoted(role);
         return List.of(

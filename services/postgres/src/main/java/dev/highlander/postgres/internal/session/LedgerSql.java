@@ -5,17 +5,18 @@ import java.util.stream.Collectors;
 /**
  * The statements of a session that keeps a ledger, in place of those of {@link Sql}.
  *
- * <p>They are planned once, perhaps on an empty table, so they leave the planner no choice. They find rows by the index
- * on lock and token, one lock at a time, and change them there. So the cost of a lock does not grow with the table.
+ * <p>They are planned once, perhaps on an empty table, so they leave the planner no choice. They find rows by the index on
+ * lock and token, one lock at a time, and change them there. So the cost of a lock does not grow with the table.
  *
  * @param read reads the last term of each lock
- * @param begin writes a row for each term, with its token; the one before that has no end is lost. Rows of the lock
- *     beyond the newest hundred go, twenty at a time, and a hundred of whatever lock that ended long ago
- * @param clean writes the end of each term that has none yet, says {@code clean} and {@code free}, and gives the lock back.
- *     A crash or a promotion may lose the written end, and then the next holder settles
- * @param enter writes, in a history of the server that is new, where its tokens begin, and that it is not open
- * @param recognize writes the table's OID into the column {@code key} of the namespace's row. If another one stood there, the
- *     table was restored from a dump. Then the namespace is not open, and the row keeps the token up to which rows prove nothing
+ * @param begin writes a row with a token for each term, and marks an earlier term without an end as lost. It deletes up to
+ *     twenty rows of the lock beyond its newest hundred, and up to a hundred rows of any lock that ended long ago
+ * @param clean writes the end of each term that has none yet, says {@code clean} and {@code free}, and gives the lock
+ *     back. A crash or a promotion may lose the written end, and then the next holder settles
+ * @param enter records a new history of the server: where its tokens begin, and that the namespace is not open in it
+ * @param recognize writes the table's OID into the column {@code key} of the namespace's row. If another one stood there,
+ *     the table was restored from a dump. Then the namespace is not open, and the row keeps the token up to which rows
+ *     prove nothing
  * @param open writes that the namespace is open
  * @param history the latest terms
  * @param terms the last terms of some locks
@@ -34,21 +35,21 @@ public record LedgerSql(
 
     private static final int FORGET_EVERY = 20;
 
-    /** Terms that ended before that are forgotten; a key that has none is as if it had never been used. */
+    /** Terms that ended longer ago are deleted. A key without terms counts as never used. */
     static final String KEPT_FOR = "30 days";
 
     private static final String SAME_LOCK = "o.classid = k.a and o.objid = k.b and o.objsubid = k.s";
 
     /**
-     * The first part of a token: by how many promotions and moves it is later. A server that was made anew, from a dump or
-     * by an upgrade, has another system identifier and begins its timelines and transactions again; it may have missed the
-     * latest promotions of the one before, though not 64 of them.
+     * The first part of a token, which grows with each promotion and each move to another server. A server that was made
+     * from a dump or by an upgrade has another system identifier, and begins its timelines and transactions again. It may
+     * have missed up to 63 of the earlier server's last promotions.
      */
     private static final String EPOCH = "case when n.system_id is null then t.timeline - 1"
             + " when n.system_id = ? then (n.token >> 44) + greatest(t.timeline - n.timeline, 1)"
             + " else (n.token >> 44) + t.timeline + 64 end";
 
-    /** {@code timeline} is for those that nodes need; the last two do without. */
+    /** Only the statements of nodes use {@code timeline}. {@link #history} and {@link #terms} do not. */
     public static LedgerSql of(LedgerTable table, Timeline timeline) {
         String ledger = table.sql();
         String last = "(select o.ctid as place, o.* from " + ledger + " o where " + SAME_LOCK

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public record LedgerTable(String schema, String name) {
     private static final Pattern PLAIN = Pattern.compile("[a-z0-9_]{1,40}");
 
-    /** The name of the namespace's table, in whatever schema. Never changes: old and new versions must meet. */
+    /** The name of the namespace's table, in any schema. It never changes, because old and new versions must meet. */
     public static String nameOf(Namespace namespace) {
         if (namespace.equals(Namespace.DEFAULT)) {
             return "highlander_ledger";
@@ -22,7 +22,7 @@ public record LedgerTable(String schema, String name) {
                 : "highlander_ledgers_" + Channels.hash(namespace);
     }
 
-    /** As it is written in a statement. */
+    /** Returns the qualified and quoted name, for a statement. */
     public String sql() {
         return quoted(schema) + "." + quoted(name);
     }

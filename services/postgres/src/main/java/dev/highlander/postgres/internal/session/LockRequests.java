@@ -31,7 +31,10 @@ final class LockRequests {
     private final String check;
     private final @Nullable LedgerRequests ledger;
     private final Set<LockId> held = new HashSet<>();
-    /** The places in the server's table of locks that this session may fill without asking what is left for others. */
+    /**
+     * The number of places in the server's lock table that this session may fill without asking how many are left for
+     * others.
+     */
     private long share;
 
     private long places;
@@ -43,7 +46,7 @@ final class LockRequests {
     /** A token that was made in advance, for a later term. */
     private long spareToken;
     /**
-     * The token that the spare one was to exceed. There is one attempt for each, because a wrong message may name a token
+     * The token that the spare token had to exceed. Each value gets one attempt, because a wrong message may name a token
      * that no other can exceed.
      */
     private long madeAfter = -1;
@@ -104,7 +107,7 @@ final class LockRequests {
     /** Without a lock, none of these requests sends a notification. */
     private void executeAll(Request... withoutLocks) throws SQLException, RefusedException {
         for (Request each : withoutLocks) {
-            var unused = execute(each);
+            execute(each);
         }
     }
 
@@ -127,10 +130,10 @@ final class LockRequests {
             }
             if (tries) {
                 undo(locks, e);
-                return new Reply.Got(Set.of(), true, marks); // they count as held by somebody else
+                return new Reply.Got(Set.of(), true, marks); // these locks count as held by somebody else
             }
             if (request instanceof Request.Clean || request instanceof Request.Unlock) {
-                undo(locks, e); // the failed statement may have given some of them back
+                undo(locks, e); // the failed statement may have given some locks back
                 connection.say(locks.stream().map(lock -> "free " + lock.wire()).toList());
                 return givenBack(Set.copyOf(locks));
             }
@@ -144,7 +147,7 @@ final class LockRequests {
         connection.warn(problem);
     }
 
-    /** The reason why no key could be taken, if one has shown since the last call. */
+    /** Returns the reason why no key could be taken, if one has appeared since the last call. */
     Optional<Problem> takeObstacle() {
         Optional<Problem> taken = obstacle;
         obstacle = Optional.empty();
@@ -254,7 +257,7 @@ final class LockRequests {
         room = Math.max(Math.min(free / 4, PostgresProtocol.BATCH), free / 8);
     }
 
-    /** How many more locks this session may take, after it has got those. */
+    /** Returns how many more locks this session may take after {@code got}. */
     private long allowance(Set<LockId> got) {
         return Math.max(0, Math.max(share - held.size() - got.size(), room));
     }
@@ -263,10 +266,10 @@ final class LockRequests {
     private Reply attempt(List<LockId> locks) throws SQLException, RefusedException {
         Set<LockId> got = new LinkedHashSet<>();
         long most = allowance(got);
-        // Usually others hold all of them. So the table is looked at only when one has proved free.
+        // Usually other nodes hold all these locks. So the lock table is read only after one lock has proved free.
         List<LockId> left = attempt(locks, locks.size() <= most ? most : Math.min(1, most), got);
         while (!left.isEmpty()) {
-            look(); // takes longer with each lock on the server; the next check looks, too
+            look(); // this takes longer with each lock on the server; the next check looks, too
             most = allowance(got);
             if (most == 0) {
                 hinder(Problems.lockTableShare(held.size() + got.size()));
@@ -310,7 +313,7 @@ final class LockRequests {
      */
     private void undo(List<LockId> locks, SQLException e) throws SQLException, RefusedException {
         PreparedStatement statement = connection.prepare(Sql.UNDO, locks);
-        var unused = connection.places(statement, locks);
+        connection.places(statement, locks);
         if (!connection.places(statement, locks).isEmpty()) { // one was still held
             throw e;
         }

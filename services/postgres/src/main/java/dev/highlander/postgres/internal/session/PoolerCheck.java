@@ -43,7 +43,7 @@ final class PoolerCheck {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /** Returns if no fault of the pooler was found. */
+    /** Throws if the pooler changes sessions or keeps their locks. */
     void pass() throws Exception {
         try (Connector.Link second = connector.connect(timeoutMillis)) {
             second.connection().setNetworkTimeout(Runnable::run, (int) timeoutMillis);

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PostgresSession implements Runnable {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
-    /** How many texts one statement takes with it, so that it does not hold up the next check. */
+    /** The most texts in one statement, so that it does not delay the next check. */
     private static final int MOST_TEXTS = 100;
 
     private final Connector connector;
@@ -85,14 +85,14 @@ public final class PostgresSession implements Runnable {
     private Optional<Problem> lastShared = Optional.empty();
     private @Nullable String lastLogged;
     private boolean hasConnected;
-    /** Whether anybody here wants to hear the notes, and whether they are still to be read in this session. */
+    /** Whether anybody here listens to the notes. {@link #unread} is whether this session has yet to read them. */
     private boolean recalls;
 
     private boolean unread;
-    /** When the connection was lost, until the next one has proved itself. */
+    /** The time at which the connection was lost. It is cleared when a later session has lasted for a lease. */
     private OptionalLong outageSince = OptionalLong.empty();
 
-    /** Something that no lock depends on. */
+    /** A query that no lock depends on. */
     private interface Errand<T> {
         T run(SessionConnection present) throws SQLException;
     }
@@ -110,7 +110,7 @@ public final class PostgresSession implements Runnable {
             }
         }
 
-        /** On another thread: what the asker does with the answer may take long, or wait for this one. */
+        /** Answers on another thread, because the asker's callback may be slow or wait for the session's thread. */
         void tell(Consumer<CompletableFuture<T>> how) {
             answer.defaultExecutor().execute(() -> how.accept(answer));
         }
@@ -144,8 +144,9 @@ public final class PostgresSession implements Runnable {
         if (applications != null) {
             conversation.watchFor(applications);
         }
-        // A platform thread: interrupting a virtual one inside a driver's call closes the connection.
-        // The driver finds WakeableSocketFactory there, and this thread keeps no class loader of an application alive.
+        // This is a platform thread, because interrupting a virtual one inside a driver's call closes the connection.
+        // Its class loader lets the driver find WakeableSocketFactory, and keeps no class loader of an application
+        // alive.
         this.thread =
                 Daemons.thread("highlander-postgres " + node.name(), PostgresSession.class.getClassLoader(), this);
     }
@@ -159,7 +160,7 @@ public final class PostgresSession implements Runnable {
         thread.start();
     }
 
-    /** {@code dies} is whether what runs under it is gone for certain when the process is that is announced. */
+    /** {@code dies} is whether the child certainly ends with the announced process. */
     public Claim claim(Key key, LockId lock, Claimant claimant, boolean dies) {
         return conversation.claim(key, lock, claimant, dies);
     }
@@ -206,7 +207,7 @@ public final class PostgresSession implements Runnable {
             if (Problems.isOfConnection(e)) {
                 throw e;
             }
-            // Somebody has locked or changed the table, and that must not cost any key.
+            // Somebody has locked or changed the table. This must not cost any key.
             LOG.log(
                     System.Logger.Level.WARNING,
                     "node " + node.name()
@@ -220,7 +221,7 @@ public final class PostgresSession implements Runnable {
         questions.add(question);
         wake();
         if (finished.isDone()) {
-            refuseQuestions("These locks are closed."); // nobody else does any more
+            refuseQuestions("These locks are closed."); // the session's thread has ended
         }
         return question.answer;
     }
@@ -264,7 +265,7 @@ public final class PostgresSession implements Runnable {
         return true;
     }
 
-    /** Refuses the present questions only, because callers that ask again at once would keep this from ending. */
+    /** Refuses only the present questions. Callers that ask again at once would otherwise keep this loop from ending. */
     private void refuseQuestions(String why) {
         for (int left = questions.size(); left > 0; left--) {
             Question<?> one = questions.poll();
@@ -312,7 +313,7 @@ public final class PostgresSession implements Runnable {
                 try {
                     end(Problems.behind(t, connector.where()));
                 } catch (Throwable another) {
-                    // A log that fails, say. Without this thread nothing would be claimed again, nor released.
+                    // Even the log may fail. This thread must go on, or nothing would be claimed or released again.
                     LockSupport.parkNanos(this, Intervals.LONGEST_RETRY_NANOS);
                 }
             }
@@ -394,7 +395,7 @@ public final class PostgresSession implements Runnable {
             Request request = conversation.next();
             if (request != null) {
                 if (request instanceof Request.Clean || request instanceof Request.Unlock) {
-                    say(present); // such as which node is to get the key
+                    say(present); // a text may name the node that is to get the key
                 }
                 Sent sent = Sent.now(time); // before anything is sent: trust counts from here
                 Reply reply = execute(present, request);
@@ -408,7 +409,7 @@ public final class PostgresSession implements Runnable {
                 }
                 continue;
             }
-            watch(); // not between any two of the requests of a takeover
+            watch(); // only when idle, so that it delays no takeover
             introduce(present);
             if (neighbours.isLookDue() && !closing) {
                 neighbours.look(present.plain());
@@ -419,7 +420,7 @@ public final class PostgresSession implements Runnable {
             if (question.isPresent()) {
                 present.answer(question.getAsLong(), conversation.presences());
             } else if (conversation.isFinished()) {
-                boolean unused = sendTexts(present); // such as that this node has nothing any more
+                sendTexts(present); // a last text may say that this node has nothing any more
                 connection = null;
                 present.close();
                 return;
@@ -488,7 +489,7 @@ public final class PostgresSession implements Runnable {
         conditions.become(next, Runnable::run);
     }
 
-    /** Comes before the check extends the holds, so it reports the rest of their earlier lease. */
+    /** Reports a check before it extends the holds, so listeners see how much of the earlier lease was left. */
     private void tellOf(Sent check) {
         long now = time.nanos();
         OptionalLong deadBy = conversation.earliestDeadBy();
@@ -509,13 +510,14 @@ public final class PostgresSession implements Runnable {
     }
 
     private void doInbox() {
-        boolean unused = Thread.interrupted(); // an interrupted thread never waits, and the driver connects on none
+        // An interrupted thread can't wait, and the driver does not connect on it.
+        Thread.interrupted();
         for (Runnable work = inbox.poll(); work != null; work = inbox.poll()) {
             work.run();
         }
     }
 
-    /** Comes after each good check. The first ones prove little, because each session may end soon after them. */
+    /** Runs after each good check. The first checks prove little, because each session may end soon after them. */
     private void confirmed() {
         if (time.nanos() - connectedAt >= lease.nanos()) {
             if (outageSince.isPresent()) {
@@ -526,12 +528,12 @@ public final class PostgresSession implements Runnable {
                                 + DurationText.of(outage));
                 outageSince = OptionalLong.empty();
             }
-            lastLogged = null; // once it has worked, the same trouble is news again
+            lastLogged = null; // after a good session, the same problem is logged again
             retry = Intervals.FIRST_RETRY_NANOS;
         }
     }
 
-    /** The session is over: first its socket is closed, so that the server lets go, then everyone is told. */
+    /** Ends the session. The socket is closed first, so that the server frees the locks. Then the claimants are told. */
     private void end(Problem problem) {
         SessionConnection last = connection;
         connection = null;
@@ -553,7 +555,7 @@ public final class PostgresSession implements Runnable {
         retry = Math.min(Intervals.LONGEST_RETRY_NANOS, retry * 2);
     }
 
-    /** Waits before the next attempt, doing what is posted meanwhile. */
+    /** Waits before the next attempt, and works off the inbox meanwhile. */
     private void pause(long nanos) {
         long until = time.nanos()
                 + Intervals.jittered(nanos, ThreadLocalRandom.current().nextDouble());

@@ -104,7 +104,7 @@ public final class Problems {
                 "Use PostgreSQL itself, not a database that merely speaks its protocol.");
     }
 
-    /** {@code more} is how many other keys are concerned. */
+    /** {@code more} is the number of other shared keys. */
     static Problem sharedKey(Key key, int more, String application, String namespace) {
         return new Problem(
                 "SHARED_KEY",
@@ -159,7 +159,7 @@ public final class Problems {
                         + " fewer keys.");
     }
 
-    /** It did what it was asked, and says beside it what somebody has to see to before long. */
+    /** The server has executed the statement, and warns of something that needs attention soon. */
     static Problem serverWarns(ServerErrorMessage warning) {
         String detail = warning.getDetail() == null ? "" : " " + warning.getDetail();
         return new Problem(
@@ -185,7 +185,7 @@ public final class Problems {
                 : noConnection("Making or using a connection failed: " + t + ".");
     }
 
-    // What the server or the driver says.
+    // Errors of the server and the driver.
 
     /** Finds the problem by the error's SQLSTATE. {@code where} names the server without secrets. */
     static Problem of(SQLException e, String where) {
@@ -210,7 +210,7 @@ public final class Problems {
                         "AUTHENTICATION",
                         "Postgres at " + where + " refused the log-in: " + said,
                         "Check user and password, and the server's pg_hba.conf.");
-            // The driver's own: the server asks for a password and there is none, or has no SSL and it is required.
+            // The driver reports this if the server asks for a missing password, or lacks required SSL.
             case "08004" ->
                 new Problem(
                         "AUTHENTICATION",
@@ -249,7 +249,8 @@ public final class Problems {
                                         + TimeZone.getDefault().getID() + ".",
                                 "Start the JVM with -Duser.timezone=UTC, or with another zone that the server knows.")
                         : serverError(state, where, said);
-            // Poolers answer everything with a violation of the protocol. The driver's own say nothing of a server.
+            // Poolers report every error as a violation of the protocol. If the driver reports one itself, no server
+            // has spoken.
             case "08P01" ->
                 serverMessage(e) == null
                         ? unreachable(e, where, said)
@@ -257,7 +258,7 @@ public final class Problems {
                                 "CONNECTION_REFUSED",
                                 "Postgres at " + where + ", or a pooler before it, refused the connection: " + said,
                                 "Check user, password and database, and the limits and the log of the pooler.");
-            // A server that speaks another language says the second of both.
+            // A standby that speaks another language is taken for a read-only server.
             case "25006" -> said.contains("recovery") ? ProtocolProblems.inRecovery() : readOnly();
             case "57P03" ->
                 new Problem(
@@ -269,7 +270,7 @@ public final class Problems {
                         "SESSION_IDLE",
                         "The server ended this session because it was silent for more than the lease.",
                         "Nothing to do, if this process was frozen or overloaded; else look for what stopped it.");
-            // Somebody else's prepared statement, or ours is gone: the session was another one's a moment ago.
+            // A prepared statement belongs to another client, or ours is gone. So a pooler has changed the session.
             case "42P05", "26000" -> pooler();
             case "57P01", "57P02" ->
                 new Problem(
@@ -335,8 +336,8 @@ public final class Problems {
     }
 
     /**
-     * Whether that word is in the name of the place in the server's source that the error comes from, since its words are in
-     * the server's language; true where that is not known.
+     * Whether the server's routine that raised the error has {@code word} in its name; true if the routine is unknown. The
+     * message is no help, because it is translated.
      */
     private static boolean isAbout(SQLException e, String word) {
         ServerErrorMessage message = serverMessage(e);
@@ -349,7 +350,7 @@ public final class Problems {
         return e instanceof PSQLException said ? said.getServerErrorMessage() : null;
     }
 
-    /** Whether the server has done nothing of a statement since it had no room for it, or somebody else's lock was in the way. */
+    /** Whether the server did nothing of a statement, because it had no room or somebody else's lock was in the way. */
     public static boolean isLeftUndone(SQLException e) {
         return List.of("53200", "54000", "55P03").contains(String.valueOf(e.getSQLState()));
     }
@@ -361,16 +362,15 @@ public final class Problems {
     }
 
     /**
-     * Whether a warning is about the server's upkeep, not about the statement that it came with: that the queue of
-     * notifications, or the numbers of transactions, run out. Known by the place in the server's source that gives it, since
-     * its words are in the server's language.
+     * Whether a warning is about the server's upkeep and not about the statement: the queue of notifications or the
+     * transaction numbers run out. The server's routine shows this, because the message is translated.
      */
     static boolean isOfUpkeep(ServerErrorMessage warning) {
         return "asyncQueueFillWarning".equals(warning.getRoutine())
                 || "GetNewTransactionId".equals(warning.getRoutine());
     }
 
-    /** Whether a warning says that this session does not hold a lock that it was to give back. */
+    /** Whether a warning says that this session tried to give back a lock that it does not hold. */
     static boolean isOfLostLock(ServerErrorMessage warning) {
         return "LockRelease".equals(warning.getRoutine());
     }
@@ -429,7 +429,7 @@ public final class Problems {
         };
     }
 
-    /** Cuts everything behind it, because nobody can tell where a password ends. */
+    /** Cuts off everything after the start of a password, because nobody can tell where it ends. */
     private static String withoutSecrets(String said) {
         return SECRET.matcher(said).replaceFirst("$1***.");
     }

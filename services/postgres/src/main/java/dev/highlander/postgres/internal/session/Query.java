@@ -53,7 +53,6 @@ public final class Query {
         T read(ResultSet row) throws SQLException;
     }
 
-    /** All rows. */
     public static <T> List<T> all(Connection connection, String sql, List<?> parameters, Reader<T> reader)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql);
@@ -107,7 +106,7 @@ public final class Query {
         return statement;
     }
 
-    /** An array as the server reads it. */
+    /** Formats an array as a literal for the server. */
     public static <T> String array(Collection<T> items, Function<? super T, ? extends Number> form) {
         StringJoiner array = new StringJoiner(",", "{", "}");
         for (T item : items) {

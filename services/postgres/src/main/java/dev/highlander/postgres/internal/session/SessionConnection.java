@@ -40,7 +40,7 @@ public final class SessionConnection {
      * A notification.
      *
      * @param sender the backend that sent it, as the server says
-     * @param payload what it said
+     * @param payload the text
      */
     public record Notification(int sender, String payload) {}
 
@@ -81,13 +81,13 @@ public final class SessionConnection {
         return requests;
     }
 
-    /** Null without a ledger. */
+    /** Returns null without a ledger. */
     @Nullable
     LedgerNotes notes() {
         return notes;
     }
 
-    /** For statements that are not prepared once in a session. */
+    /** Returns the connection itself, for statements that are not cached. */
     Connection plain() {
         return connection;
     }
@@ -96,14 +96,14 @@ public final class SessionConnection {
         return channel;
     }
 
-    /** Once in a session. */
+    /** Logs each kind of problem once in a session. */
     void warn(Problem of) {
         if (toldOf.add(of.code())) {
             LOG.log(System.Logger.Level.WARNING, of.toString());
         }
     }
 
-    /** Places and the tokens of the terms there. */
+    /** Reads rows that have a place in {@code locks} and the token of that lock's term. */
     Reply tokens(PreparedStatement statement, List<LockId> locks) throws SQLException, RefusedException {
         Map<LockId, Long> tokens = new HashMap<>();
         try (ResultSet rows = statement.executeQuery()) {
@@ -202,12 +202,12 @@ public final class SessionConnection {
         waker.wake();
     }
 
-    /** Says good-bye. */
+    /** Ends the session in an orderly way. */
     void close() throws SQLException {
         link.close();
     }
 
-    /** Closes the socket without a word. */
+    /** Closes the socket without telling the server. */
     void abort() {
         link.abort();
     }
@@ -222,7 +222,10 @@ public final class SessionConnection {
         return all;
     }
 
-    /** A cancelled wait for synchronous replication, for one, is a success with a warning. */
+    /**
+     * Ends the session on a warning. For instance, a cancelled wait for synchronous replication succeeds with only a
+     * warning.
+     */
     void refuseWarnings(PreparedStatement statement) throws SQLException, RefusedException {
         refuse(statement.getWarnings());
         refuse(connection.getWarnings());
@@ -233,7 +236,7 @@ public final class SessionConnection {
         for (SQLWarning each = first; each != null; each = each.getNextWarning()) {
             ServerErrorMessage said = each instanceof PSQLWarning warning ? warning.getServerErrorMessage() : null;
             if (said != null && Problems.isOfLostLock(said)) {
-                continue; // the reply says so, too
+                continue; // the reply shows the loss too
             }
             if (said == null || !Problems.isOfUpkeep(said)) {
                 throw new RefusedException(Problems.warned(String.valueOf(each.getMessage())));

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings that all sessions of a node share.
  *
- * @param keepsLedger whether it keeps the ledger of the namespace
- * @param schema the schema of the ledger; null for any that has it, or else the first of the search path in which it may be
- *     created
+ * @param keepsLedger whether the node keeps the ledger of the namespace
+ * @param schema the schema of the ledger; null for any that has it, or else the first of the search path in which it may
+ *     be created
  * @param synchronous whether heartbeats wait for the standbys that the server's commits wait for
  */
 public record SessionSettings(

@@ -17,7 +17,10 @@ public final class Sql {
      */
     private static final String OURS = "l.locktype = 'advisory' and l.pid = pg_backend_pid() and l.granted";
 
-    /** Whether this session holds that lock, as the server shows it. The server reads the locks of all sessions for that. */
+    /**
+     * The condition that {@code pg_locks} shows the lock for this session. The server reads the locks of all sessions for
+     * it.
+     */
     private static final String SHOWN = " where ((k.a::oid, k.b::oid, k.s) in (select l.classid, l.objid, l.objsubid"
             + " from pg_locks l where " + OURS + " and l.mode = 'ExclusiveLock')) is true";
 
@@ -67,7 +70,7 @@ public final class Sql {
             + " pg_try_advisory_lock(" + NUMBER + ") else pg_try_advisory_lock(k.a, k.b) end"
             + " then pg_notify(?, 'mark ' || ?) is not null else false end limit ?) got on true";
 
-    /** The places in the server's table of locks: for each session, and in all. */
+    /** Reads the size of the server's lock table: for each session, and in all. */
     static final String PLACES = "select s.each, s.each * (current_setting('max_connections')::bigint"
             + " + current_setting('max_prepared_transactions')::bigint)"
             + " from (select current_setting('max_locks_per_transaction')::bigint as each) s";
@@ -91,7 +94,7 @@ public final class Sql {
                 + token(timeline) + " where exists (select from held) offset 0) t";
     }
 
-    /** Makes such a token without a lock, for a later term. */
+    /** Makes a token like {@link #begin} does, but without a lock, for a later term. */
     static String token(Timeline timeline) {
         return "select ((" + timeline.sql() + " - 1) << 44) | pg_current_xact_id()::text::bigint as token,"
                 + " pg_logical_emit_message(true, 'highlander', 'run')";
@@ -114,8 +117,8 @@ public final class Sql {
             + ") else pg_advisory_unlock(k.a, k.b) end, " + SAY_FREE + " from " + LOCKS;
 
     /**
-     * The server reads the locks of all sessions for this. So it also says how many there are, and computes a {@code Digest}
-     * that takes no longer than the reading.
+     * The columns of a check. The server reads the locks of all sessions for them. So they also count those locks, and
+     * compute a {@code Digest} that takes no longer than the reading.
      */
     private static final String CHECKS = "select not pg_is_in_recovery() and coalesce(sum(hashint8extended("
             + "l.objid::bigint, (l.classid::bigint << 2) | l.objsubid::bigint) >> 24) filter (where " + OURS
@@ -149,7 +152,7 @@ public final class Sql {
 
     static final String TAKE_SHARED_LOCK = "select pg_try_advisory_lock_shared(?, ?)";
 
-    /** Which backend has that lock. */
+    /** Finds out whether a backend still has a lock. */
     static final String KEEPS = "select 1 from pg_locks l where l.locktype = 'advisory' and l.pid = ?"
             + " and l.database = (select oid from pg_database where datname = current_database())"
             + " and l.classid = ?::int::oid and l.objid = ?::int::oid and l.objsubid = 2";
@@ -157,7 +160,7 @@ public final class Sql {
     static final String SHOWN_LEASE_LOCK = "select count(*) from pg_locks l where " + OURS
             + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objid = ?::int::oid and l.objsubid = 2";
 
-    /** A lease of the other kind, with or without a ledger, comes first. */
+    /** Finds a node with another lease. A node of the other kind, with or without a ledger, comes first. */
     static final String OTHER_LEASE =
             "select l.objid::bigint::bit(32)::int from pg_locks l where l.locktype = 'advisory' and l.granted"
                     + " and l.database = (select oid from pg_database where datname = current_database())"
@@ -172,7 +175,7 @@ public final class Sql {
             + " join pg_namespace n on n.oid = c.relnamespace where c.relname = ? and c.relkind in ('r', 'p', 'v', 'm', 'f')"
             + " and c.relpersistence <> 't' order by array_position(current_schemas(false), n.nspname), n.nspname";
 
-    // Who holds what.
+    // Holders of keys.
 
     static final String HOLDER = "select a.application_name, host(a.client_addr), l.pid from pg_locks l"
             + " left join pg_stat_activity a on a.pid = l.pid where l.locktype = 'advisory' and l.granted"

@@ -11,21 +11,21 @@ import java.util.List;
  * it can use.
  */
 public enum Timeline {
-    /** From the name of the present log file. */
+    /** Reads the timeline from the name of the present log file. */
     OF_LOG("('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int::bigint"),
 
     /**
-     * From the control file. From a promotion to the first checkpoint after it, only the end of the recovery has the
-     * new timeline. That is read first: it is cleared when the checkpoint has it.
+     * Reads the timeline from the control file. Between a promotion and the next checkpoint, only the end of the recovery
+     * has the new timeline. That field is read first, because the checkpoint clears it.
      */
     OF_CONTROL_FILE("(select greatest(r.ended, (select c.timeline_id from pg_control_checkpoint() c"
             + " where r.ended is not null))::bigint"
             + " from (select min_recovery_end_timeline as ended from pg_control_recovery() offset 0) r)"),
 
-    /** The server does not show it. This is Aurora, whose promotions do not replace the storage with the log. */
+    /** The server does not show its timeline. This is Aurora, whose promotions do not replace the storage with the log. */
     UNKNOWN("1::bigint");
 
-    /** Not in this state, not supported, or no such function: a refusal that all roles get. */
+    /** The SQLSTATEs of refusals that all roles get: wrong state, not supported, and no such function. */
     private static final List<String> REFUSED = List.of("55000", "0A000", "42883");
 
     private static final String PRIVILEGE = "42501";
@@ -36,15 +36,15 @@ public enum Timeline {
         this.sql = sql;
     }
 
-    /** An expression. The server must not be in recovery. */
+    /** Returns an SQL expression for the timeline. The server must not be in recovery. */
     String sql() {
         return sql;
     }
 
     /**
-     * The first that this session can use.
+     * Returns the first way that this session can use.
      *
-     * @throws SQLException also if only this role may not ask: its tokens would be lower than those of others
+     * @throws SQLException also if only this role may not ask, because its tokens would be lower than those of other nodes
      */
     static Timeline of(Connection connection) throws SQLException {
         SQLException forbidden = null;

@@ -30,7 +30,7 @@ public final class UrlConnector implements Connector {
     /** A property that older drivers do not have, so {@link PGProperty} may lack it. */
     private static final String CLASS_LOADER_STRATEGY = "classLoaderStrategy";
 
-    /** The attempts that are under way. The driver creates the factory of their sockets, and can give it only a text. */
+    /** The attempts that are under way. The driver creates the socket factory itself, and can pass it only a text. */
     private static final Map<String, UrlConnector> BY_TICKET = new ConcurrentHashMap<>();
 
     private static final AtomicLong LAST_TICKET = new AtomicLong();
@@ -85,16 +85,15 @@ public final class UrlConnector implements Connector {
     public Link connect(long timeoutMillis) throws Exception {
         url = source.get();
         Properties properties = url.logIn(more);
-        // In whole seconds; the session sets the exact limit as soon as it can.
+        // The driver takes whole seconds. The session sets the exact limit as soon as it can.
         DriverSettings.limit(properties, Duration.ofSeconds(Math.max(1, (timeoutMillis + 999) / 1000)), url.hosts());
         PGProperty.APPLICATION_NAME.set(properties, DatabaseEncoding.ofSession(node));
         PGProperty.PREPARE_THRESHOLD.set(properties, 1);
         setUnlessGiven(properties, PGProperty.TCP_KEEP_ALIVE, "true");
         if (url.hosts() > 1) {
             setUnlessGiven(properties, PGProperty.TARGET_SERVER_TYPE, "primary");
-            // The driver remembers standbys and failures for ten seconds. It would pass over a server that is back or
-            // was
-            // promoted meanwhile. With zero it still does so within the same millisecond.
+            // The driver remembers standbys and failures for ten seconds, so it would skip a server that is back or was
+            // promoted. With zero it still does so within the same millisecond.
             setUnlessGiven(properties, PGProperty.HOST_RECHECK_SECONDS, "-1");
         }
         if (PGProperty.SOCKET_FACTORY.getOrNull(properties) != null || hasSocksProxy() || !driverFindsOurSockets()) {
@@ -115,7 +114,7 @@ public final class UrlConnector implements Connector {
         }
     }
 
-    /** The driver connects by {@code made}, on behalf of whom it was given that ticket. */
+    /** Hands a new socket to the connector that gave the driver {@code ticket}. */
     public static void connectsBy(WakeableSocket made, String ticket) {
         UrlConnector connector = BY_TICKET.get(ticket);
         if (connector != null) {
@@ -135,11 +134,11 @@ public final class UrlConnector implements Connector {
                 last.close();
             }
         } catch (IOException e) {
-            // Nobody needs it any more.
+            // Nobody needs the socket any more.
         }
     }
 
-    /** The driver then leaves it to the proxy to look up the server, and only sockets of the JVM's own kind use a proxy. */
+    /** With a SOCKS proxy, the driver lets the proxy look up the server. Only the JVM's own sockets use a proxy. */
     private static boolean hasSocksProxy() {
         return !System.getProperty("socksProxyHost", "").isBlank();
     }

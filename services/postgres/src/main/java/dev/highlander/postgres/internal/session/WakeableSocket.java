@@ -17,10 +17,10 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A socket whose reader can be woken: the read then ends as if its timeout had passed.
+ * A socket whose reader can be woken. The read then ends as if its timeout had passed.
  *
- * <p>One thread reads and writes; {@link #wake} and {@link #close} may be called from any. Unlike with a plain socket the
- * timeout holds for writing too, so that a peer that takes nothing can't hold up the writer for ever.
+ * <p>One thread reads and writes. Any thread may call {@link #wake} and {@link #close}. Unlike with a plain socket, the
+ * timeout also holds for writing, so a peer that reads nothing can't block the writer for ever.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized")
 public // the options have a lock of their own
@@ -58,13 +58,13 @@ final class WakeableSocket extends Socket implements Connector.Waker {
         try {
             selector.wakeup();
         } catch (ClosedSelectorException e) {
-            // Then nobody waits.
+            // The socket is closed, so nobody waits.
         }
     }
 
     /**
-     * Whether a read may be woken; a read in the middle of a statement must not. Only then a timeout is no more than the end
-     * of a wait: at any other time it closes the socket.
+     * Sets whether a read may be woken. A read in the middle of a statement must not be. While reads may be woken, a
+     * timeout only ends the wait. At any other time it closes the socket.
      */
     @Override
     public void mayBeWoken(boolean may) {
@@ -176,7 +176,7 @@ final class WakeableSocket extends Socket implements Connector.Waker {
             long nanos = end - System.nanoTime();
             if (nanos <= 0) {
                 if (!isBetweenMessages()) {
-                    close(); // the driver may go on, and would take the rest for something else when it comes
+                    close(); // the driver may go on, and would take the rest of this message for a new one
                 }
                 throw new SocketTimeoutException("no answer within " + limitMillis() + " ms");
             }
@@ -202,7 +202,7 @@ final class WakeableSocket extends Socket implements Connector.Waker {
         return e;
     }
 
-    /** The selector first: a registered channel is not closed before its selector is. */
+    /** Closes the selector first, because a registered channel is not closed before its selector is. */
     @Override
     public synchronized void close() throws IOException {
         selector.close();

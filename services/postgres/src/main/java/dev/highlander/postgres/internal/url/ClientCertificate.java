@@ -28,7 +28,7 @@ public final class ClientCertificate {
      * Gives the driver the certificate and the key that libpq would use.
      *
      * @param ofSystem whether the driver uses the JVM's own TLS settings, for {@code sslrootcert=system}
-     * @return why the driver will not send them. That is no refusal, since the server may not ask for them
+     * @return why the driver will not send them. This is not a refusal, because the server may not ask for them
      */
     static Optional<Problem> set(LibpqSettings settings, boolean ofSystem, Properties properties) {
         for (PGProperty named : List.of(PGProperty.SSL_CERT, PGProperty.SSL_KEY, PGProperty.SSL_PASSWORD)) {

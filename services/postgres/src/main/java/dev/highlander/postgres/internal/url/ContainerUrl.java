@@ -12,7 +12,7 @@ import org.postgresql.PGProperty;
 public final class ContainerUrl {
     private static final String SCHEME = "jdbc:tc:postgresql:";
 
-    /** User and password of a container unless the URL has others. */
+    /** The user and the password of a container, unless the URL has others. */
     private static final String DEFAULT = "test";
 
     private ContainerUrl() {}

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Tells the forms of a connection string apart, and explains one that has no known form. */
 public final class DatabaseUrlParser {
-    /** Also as SQLAlchemy has it, with the name of a driver, and as GeoDjango has it. */
+    /** The schemes of libpq. It also matches those of SQLAlchemy, which name a driver, and of GeoDjango. */
     private static final Pattern LIBPQ =
             Pattern.compile("(?:postgres|postgresql|postgis)(\\+[a-z0-9_]+)?://.*", Pattern.DOTALL);
 

@@ -35,7 +35,7 @@ public final class DriverSettings {
     }
 
     /**
-     * Refuses settings that contradict the guarantee of that lease.
+     * Refuses settings that contradict the guarantee of {@code lease}.
      *
      * @throws IllegalArgumentException naming the setting, and the inequality that does not hold if there is one
      */
@@ -49,7 +49,8 @@ public final class DriverSettings {
     }
 
     private void refuseTimeouts() {
-        seconds(given, PGProperty.SOCKET_TIMEOUT); // is for the application's statements: ours have limits of their own
+        // This timeout is for the application's statements; ours have their own limits.
+        seconds(given, PGProperty.SOCKET_TIMEOUT);
         Duration login = seconds(given, PGProperty.LOGIN_TIMEOUT);
         Duration connect = least(seconds(given, PGProperty.CONNECT_TIMEOUT), Intervals.connectLimit(lease));
         if (hosts > 1 && !login.isZero() && login.compareTo(connect.multipliedBy(hosts)) < 0) {
@@ -101,7 +102,7 @@ public final class DriverSettings {
         }
     }
 
-    /** Options without the settings that each session makes for itself, whatever its lease. */
+    /** Returns the options without the settings that each session makes for itself. */
     static String withoutOurs(String options) {
         Set<String> ours = ServerSettings.all(Lease.DEFAULT).keySet();
         return OPTION.matcher(options)
@@ -120,7 +121,7 @@ public final class DriverSettings {
         return property.getOrNull(given);
     }
 
-    /** A timeout of the driver's, in seconds; zero for none, or for no limit. */
+    /** Reads a timeout of the driver, which is given in seconds. Zero means no limit. */
     private static Duration seconds(Properties properties, PGProperty property) {
         String text = property.getOrNull(properties);
         if (text == null) {
@@ -143,7 +144,7 @@ public final class DriverSettings {
     public static void limit(Properties properties, Duration limit, int hosts) {
         PGProperty.CONNECT_TIMEOUT.set(properties, text(least(seconds(properties, PGProperty.CONNECT_TIMEOUT), limit)));
         PGProperty.SOCKET_TIMEOUT.set(properties, text(limit));
-        // For all hosts together. Each may take the limit twice, for its connection and for its answer.
+        // This limit covers all hosts. Each may take its limit twice: for its connection and for its answer.
         Duration all = limit.multipliedBy(2L * hosts);
         PGProperty.LOGIN_TIMEOUT.set(properties, text(least(seconds(properties, PGProperty.LOGIN_TIMEOUT), all)));
     }

@@ -65,8 +65,8 @@ final class JdbcUrlParser {
     }
 
     /**
-     * Accepts two forms that the driver refuses and that can only mean one thing: a URL that ends with the host, and a user
-     * before the host. What else is malformed is refused here, since the driver would log the URL with its password.
+     * Accepts two forms that the driver refuses and that can only mean one thing: a URL that ends with the host, and a
+     * user before the host. Other malformed URLs are refused here, because the driver would log the URL with its password.
      */
     private static String wellFormed(String rest, Properties logIn) {
         int query = rest.indexOf('?');

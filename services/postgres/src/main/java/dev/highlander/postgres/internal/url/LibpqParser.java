@@ -131,7 +131,7 @@ final class LibpqParser {
         put("port", ports.toString(), "port");
     }
 
-    /** Where the host ends and its port may begin. */
+    /** Returns the position at which the host ends and its port may begin. */
     static int endOfHost(String address) {
         boolean bracketed = address.startsWith("[");
         int colon = address.indexOf(':', bracketed ? address.indexOf(']') + 1 : 0);
@@ -156,12 +156,12 @@ final class LibpqParser {
             }
             String name = decode("parameter", pair.substring(0, equals));
             if (!named.add(name) && name.equals("host")) {
-                // The last one counts for libpq, all of them for SQLAlchemy.
+                // Of repeated parameters, libpq takes the last one and SQLAlchemy takes all.
                 throw new IllegalArgumentException(
                         "The database URL has the parameter host more than once. Write all hosts"
                                 + " in one, as in host=a,b.");
             }
-            parameters.remove(name); // so that the order is that of the values that count
+            parameters.remove(name); // the map keeps the order of the values that count
             parameters.put(name, decode("parameter", pair.substring(equals + 1)));
         }
     }

@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  * environment.
  */
 final class LibpqSettings {
-    /** The origin of what the connection string itself has. */
+    /** The origin of settings from the connection string itself. */
     static final String URL = "The database URL";
 
     private static final boolean WINDOWS = File.separatorChar == '\\';
 
-    /** Each keyword of libpq, with its variable; without one, only connection string and service file can set it. */
+    /**
+     * Each keyword of libpq, with its environment variable. A keyword without one comes only from the connection string or
+     * the service file.
+     */
     private static final Map<String, String> VARIABLES = Map.ofEntries(
             Map.entry("user", "PGUSER"),
             Map.entry("password", "PGPASSWORD"),
@@ -95,13 +98,13 @@ final class LibpqSettings {
         return VARIABLES.containsKey(name) || name.equals("service") || name.equals("servicefile");
     }
 
-    /** Null if nothing sets it. */
+    /** Returns null if nothing sets {@code name}. */
     @Nullable
     Setting get(String name) {
         return settings.get(name);
     }
 
-    /** Empty if nothing sets it. */
+    /** Returns an empty text if nothing sets {@code name}. */
     String value(String name) {
         Setting setting = settings.get(name);
         return setting == null ? "" : setting.value();
@@ -136,7 +139,7 @@ final class LibpqSettings {
         if ((named != null || Files.exists(own)) && addService(service, own)) {
             return;
         }
-        // The directory of the whole system is built into libpq. Debian's is the one that can be known.
+        // The system-wide directory is compiled into libpq. Only Debian's is known here.
         Path shared = Path.of(environment.getOrDefault("PGSYSCONFDIR", "/etc/postgresql-common"), "pg_service.conf");
         if (!Files.exists(shared) || !addService(service, shared)) {
             throw new IllegalArgumentException((given == null ? "PGSERVICE" : URL) + " names the service \"" + service

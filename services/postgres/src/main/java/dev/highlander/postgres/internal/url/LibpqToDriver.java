@@ -165,7 +165,7 @@ final class LibpqToDriver {
                     + "\", which only a JDBC URL can have. Write it as host, port or dbname.");
         }
         if (property == null) {
-            // To ignore it could be worse than to refuse it: it may be a misspelt sslmode.
+            // An unknown parameter is refused and not ignored, because it may be a misspelt sslmode.
             throw new IllegalArgumentException("The database URL has "
                     + (PARAMETER_NAME.matcher(name).matches() && !value.contains("@")
                             ? "the parameter \"" + name + "\", which"
@@ -175,7 +175,10 @@ final class LibpqToDriver {
         property.set(properties, value);
     }
 
-    /** Options from elsewhere than the URL are for all programs here: the session replaces some of them by its own. */
+    /**
+     * Options from outside the URL are meant for all programs on this machine. The session replaces some of them by its
+     * own.
+     */
     private void options() {
         Setting options = settings.get("options");
         if (options != null) {
@@ -222,7 +225,7 @@ final class LibpqToDriver {
         if (mode.equals("require") || VERIFYING.contains(mode)) {
             Path file = authorities.isEmpty() ? settings.certificates("root.crt") : Path.of(authorities);
             if (!ofSystem && Files.exists(file)) {
-                // Where there is an authority's certificate, libpq checks that of the server even for sslmode=require.
+                // With a root certificate, libpq verifies the server's certificate even for sslmode=require.
                 mode = mode.equals("require") ? "verify-ca" : mode;
                 PGProperty.SSL_ROOT_CERT.set(properties, file.toString());
             }
@@ -235,7 +238,8 @@ final class LibpqToDriver {
             refuse("sslcrldir", "asks for a list of revoked certificates");
             Path revoked = settings.certificates("root.crl");
             if (!ofSystem && Files.exists(revoked)) {
-                // Not refused: nobody has named this file for Highlander, and nodes of earlier versions run beside it.
+                // This is only a warning: nobody has named this file for Highlander, and nodes of earlier versions run
+                // beside it.
                 warnings.add(new Problem(
                         "REVOCATIONS",
                         "The Java driver does not read " + revoked
@@ -251,7 +255,7 @@ final class LibpqToDriver {
         }
     }
 
-    /** Empty if nothing says. */
+    /** Returns the sslmode, or an empty text if nothing sets it. */
     private String mode(boolean ofSystem) {
         Setting mode = settings.get("sslmode");
         if (ofSystem) {
@@ -267,7 +271,7 @@ final class LibpqToDriver {
         if (mode == null) {
             return "";
         }
-        if (mode.value().equals("no-verify")) { // node-postgres has it for encryption by any certificate
+        if (mode.value().equals("no-verify")) { // node-postgres uses this mode for encryption without verification
             return "require";
         }
         UrlChecks.refuseUnknownMode(mode.origin(), mode.value());

@@ -52,13 +52,12 @@ public record ParsedUrl(
                         : ""));
     }
 
-    /** The number of hosts. */
     public int hosts() {
         return jdbcUrl.split(",", -1).length;
     }
 
     /**
-     * All that the driver needs for a connection now, with the password as the password file has it.
+     * Returns all properties for a connection, with the password that the password file has now.
      *
      * @param more outranks the properties of this URL
      */
@@ -95,7 +94,6 @@ public record ParsedUrl(
         return Optional.of(passwords.account(databaseOf(user), user));
     }
 
-    /** The same with other properties. */
     public ParsedUrl withProperties(Properties others) {
         return new ParsedUrl(jdbcUrl, others, hasPassword, passwords, leftOut, warnings);
     }

@@ -63,14 +63,14 @@ public record PasswordFile(Path path, List<List<String>> servers) {
                 + (password.equals(password.stripTrailing()) ? "." : ", and ends with a blank.");
     }
 
-    /** Empty if other users can read the file, because libpq then ignores it. */
+    /** Returns no lines if other users can read the file, because libpq then ignores it. */
     private List<String> lines() {
         try {
             return Files.isRegularFile(path) && isPrivate()
                     ? Files.readAllLines(path, StandardCharsets.UTF_8)
                     : List.of();
         } catch (IOException e) {
-            return List.of(); // see account
+            return List.of(); // account() explains the failure
         }
     }
 
@@ -82,7 +82,7 @@ public record PasswordFile(Path path, List<List<String>> servers) {
         }
     }
 
-    /** The rest after the first field if that is {@code value} or a star, otherwise null. */
+    /** Returns the rest of the line if its first field is {@code value} or a star, and otherwise null. */
     private static @Nullable String after(String line, String value) {
         if (line.startsWith("*:")) {
             return line.substring(2);
