@@ -1,0 +1,77 @@
+package dev.highlander.postgres;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import dev.highlander.postgres.internal.certificate.Certificates;
+import dev.highlander.time.Time;
+import org.junit.jupiter.api.Test;
+
+/** The directions between the packages of this module. */
+class ArchitectureTest {
+    private static final String TOP = "dev.highlander.postgres";
+    private static final String PROTOCOL = TOP + ".internal.protocol";
+    private static final String CERTIFICATE = TOP + ".internal.certificate";
+    private static final String URL = TOP + ".internal.url";
+    private static final String SESSION = TOP + ".internal.session";
+    private static final String PROVIDER = TOP + ".internal.provider";
+
+    private static final JavaClasses MODULE = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages(TOP);
+
+    private static void refuse(String from, String... to) {
+        noClasses()
+                .that()
+                .resideInAPackage(from)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(to)
+                .check(MODULE);
+    }
+
+    @Test
+    void each_package_knows_only_the_packages_below_it() {
+        refuse(PROTOCOL, CERTIFICATE, URL, SESSION, PROVIDER);
+        refuse(CERTIFICATE, URL, SESSION, PROVIDER);
+        refuse(URL, CERTIFICATE, SESSION, PROVIDER);
+        refuse(SESSION, PROVIDER);
+        refuse(TOP, PROVIDER);
+    }
+
+    /** The two sockets are released types, so they can't move to the packages that use them. */
+    @Test
+    void internal_packages_use_only_values_and_two_sockets_of_the_released_types() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(PROTOCOL, CERTIFICATE, URL, SESSION)
+                .should()
+                .dependOnClassesThat(resideInAPackage(TOP)
+                        .and(DescribedPredicate.not(belongToAnyOf(
+                                Announcement.class,
+                                RunId.class,
+                                ListenAddress.class,
+                                LedgerTerm.class,
+                                Lifeline.class,
+                                WakeableSocketFactory.class))))
+                .check(MODULE);
+    }
+
+    @Test
+    void the_machines_have_no_threads_no_input_or_output_and_no_clock() {
+        noClasses()
+                .that(are(resideInAPackage(PROTOCOL).or(belongToAnyOf(Certificates.class))))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(
+                                "java.sql..", "java.io..", "java.nio..", "java.util.concurrent..", "org.postgresql..")
+                        .or(belongToAnyOf(Thread.class, System.class, Time.class)))
+                .check(MODULE);
+    }
+}
