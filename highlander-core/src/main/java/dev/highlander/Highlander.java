@@ -493,13 +493,14 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Asks the lock service which node holds each key of the namespace, and what is drained or paused. Blocks for the answers of
-     * other nodes.
+     * Asks the lock service which node holds each key of the namespace, and what is drained or paused. Blocks for this node's first
+     * attempt to connect, and for the answers of other nodes. On a database, this takes a second connection for a moment.
      *
      * @throws LocksUnavailableException if the lock service can't be asked
      * @throws UnsupportedOperationException if it has no {@linkplain Locks#keyDirectory() directory of keys}
      */
     public Status status() throws InterruptedException {
+        Visitors.firstCondition(locks); // The first node creates the tables, and a peer has to open its port.
         return new Status(
                 StatusReader.withoutLookAlikes(Visitors.keyDirectory(locks).read()), StatusReader.standstills(locks));
     }

@@ -123,13 +123,17 @@ public final class LockServices {
                             : "has no scheme";
             return "The URL of the lock service " + fault + ". Instead, " + known + ".";
         }
-        return "No lock service is installed for URLs that begin with \"" + scheme.group() + "\". Add "
-                + dependency(scheme.group().toLowerCase(Locale.ROOT)) + ", or " + known + "."
+        String prefix = scheme.group().toLowerCase(Locale.ROOT);
+        String start = "No lock service is installed for URLs that begin with \"" + scheme.group() + "\". ";
+        if (prefix.matches("(mysql|mariadb|sqlserver):")) {
+            return start + "Write it as a JDBC URL, which begins with \"jdbc:" + prefix + "\".";
+        }
+        return start + "Add " + missing(prefix) + ", or " + known + "."
                 + (failures.isEmpty() ? "" : " A provider could not be loaded: " + failures.get(0));
     }
 
-    private static String dependency(String scheme) {
-        String module = scheme.matches("(jdbc:)?postg.*")
+    private static String missing(String scheme) {
+        String module = scheme.matches("(jdbc:)?postg(res|resql|is)[:+].*")
                 ? "postgres"
                 : scheme.matches("jdbc:.*|tables:") ? "jdbc" : scheme.equals("cluster:") ? "cluster" : null;
         return module == null ? "the jar of that lock service" : "the dependency dev.highlander:highlander-" + module;

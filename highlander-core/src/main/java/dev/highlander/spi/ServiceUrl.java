@@ -1,11 +1,13 @@
 package dev.highlander.spi;
 
 import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.LockServiceProvider.Context;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -47,8 +49,18 @@ public final class ServiceUrl {
         return url;
     }
 
-    /** Reads only the values of {@code settings}, for a provider that passes its URL on to a driver. */
-    public static ServiceUrl ofValues(LockSettings settings) {
+    /**
+     * Reads only the values of {@code settings}, for a provider that passes its URL on to a driver. Warns if that URL has a parameter
+     * that is meant for Highlander, because most drivers ignore it.
+     */
+    public static ServiceUrl ofValues(LockSettings settings, Context context) {
+        for (String name : List.of("namespace", "lease", "ledger", "not-replicated")) {
+            if (settings.url().contains("?" + name + "=") || settings.url().contains("&" + name + "=")) {
+                context.warn("The parameter " + name + " has no effect in this URL, which is for the database's driver."
+                        + " Give it beside the URL: in LockSettings, as a property of Spring Boot, or as --" + name
+                        + ".");
+            }
+        }
         return new ServiceUrl(settings.url(), settings);
     }
 

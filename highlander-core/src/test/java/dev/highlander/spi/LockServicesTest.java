@@ -11,6 +11,7 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -74,6 +75,7 @@ public class LockServicesTest {
                         "jdbc:mysql://app:s3cret@db", "dev.highlander:highlander-jdbc",
                         "cluster://orders?secret=s3cret", "dev.highlander:highlander-cluster",
                         "\"postgres://app:s3cret@db\"", "is in quotes",
+                        "postgress://app:s3cret@db", "Add the jar of that lock service",
                         "/s3cret", "has no scheme",
                         " ", "is empty")
                 .forEach((url, remedy) -> assertThatIllegalArgumentException()
@@ -122,7 +124,8 @@ public class LockServicesTest {
 
     @Test
     void a_file_url_that_would_depend_on_the_working_directory_by_mistake_is_refused() {
-        for (String url : List.of("file://var/lock", "file:~/locks", "file:/a?directory=/b", "file:?directory=")) {
+        for (String url :
+                List.of("file://var/lock", "file:~/locks", "file:locks", "file:/a?directory=/b", "file:?directory=")) {
             assertThatIllegalArgumentException().as(url).isThrownBy(() -> find(LockSettings.of(url)));
         }
     }
@@ -148,6 +151,20 @@ public class LockServicesTest {
 
         assertThat(read("file:?secret-file=" + file).secretInFile("secret-file"))
                 .contains("s3cret");
+    }
+
+    @Test
+    void a_setting_in_the_url_of_a_driver_gets_a_warning() {
+        List<String> warnings = new ArrayList<>();
+
+        ServiceUrl.ofValues(LockSettings.of("jdbc:mysql://db/app?user=app&namespace=billing"), new Context() {
+            @Override
+            public void warn(String message) {
+                warnings.add(message);
+            }
+        });
+
+        assertThat(warnings).singleElement().asString().startsWith("The parameter namespace has no effect");
     }
 
     @Test

@@ -45,7 +45,7 @@ public final class FileProvider implements LockServiceProvider {
         return new FileService(settings.namespace(), beside.isEmpty() ? null : Path.of(beside));
     }
 
-    /** Refuses two common mistakes, with which each working directory would get lock files of its own. */
+    /** Refuses a relative path, with which each working directory would get lock files of its own. */
     private static String path(String location) {
         String path = location;
         if (location.startsWith("//")) {
@@ -56,10 +56,11 @@ public final class FileProvider implements LockServiceProvider {
                                 + " three before an absolute path, as in " + EXAMPLE + ".");
             }
         }
-        if (path.startsWith("~")) {
-            throw new IllegalArgumentException(
-                    "The URL of the lock files begins with ~, which only a shell expands. Write the whole path.");
+        path = File.separatorChar == '\\' ? path.replaceFirst("^/(?=[A-Za-z]:)", "") : path;
+        if (!path.isEmpty() && !Path.of(path).isAbsolute()) {
+            throw new IllegalArgumentException("The URL of the lock files has the relative path " + path
+                    + ". Write the whole path, as in " + EXAMPLE + ".");
         }
-        return File.separatorChar == '\\' ? path.replaceFirst("^/(?=[A-Za-z]:)", "") : path;
+        return path;
     }
 }

@@ -28,6 +28,7 @@ final class PasswordInUrlTest {
             jdbc:oracle:thin:app/s3cret | jdbc:oracle:thin:
             jdbc:oracle:thin:app/s3cret@(DESCRIPTION=(ADDRESS=(HOST=db)(PORT=1521))) | jdbc:oracle:thin:db:1521
             jdbc:h2:tcp://localhost/~/app;USER=sa;PASSWORD=s3cret | jdbc:h2:tcp://localhost/~/app
+            jdbc:mariadb://db/app;user=app;password=s3@cret | jdbc:mariadb://db/app
             jdbc:h2:mem:app | jdbc:h2:mem:app
             """)
     void is_not_shown(String url, String shown) {
@@ -35,10 +36,19 @@ final class PasswordInUrlTest {
     }
 
     @Test
+    void is_not_in_the_message_of_a_driver_that_takes_it_for_a_port() {
+        assertThatThrownBy(() -> new JdbcDirectory("jdbc:mariadb://app:s3cret@127.0.0.1:1/app").read(Namespace.DEFAULT))
+                .hasMessageContaining("port")
+                .satisfies(e -> assertThat(e).message().doesNotContain("s3cret"))
+                .satisfies(e -> assertThat(e.getCause()).hasNoCause().message().doesNotContain("s3cret"));
+    }
+
+    @Test
     void is_not_in_the_message_of_a_driver_that_quotes_the_url() {
         assertThatThrownBy(() -> new JdbcDirectory("jdbc:nobodys://app:s3cret@db/app").read(Namespace.DEFAULT))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("jdbc:nobodys://db/app")
+                .hasMessageContaining("Add the JDBC driver")
                 .hasStackTraceContaining("UrlConnector")
                 .satisfies(e -> assertThat(e).message().doesNotContain("s3cret"))
                 .satisfies(e -> assertThat(e.getCause()).hasNoCause().message().doesNotContain("s3cret"));

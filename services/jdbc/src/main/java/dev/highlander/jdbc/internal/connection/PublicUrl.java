@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.connection;
 
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,11 +13,17 @@ public final class PublicUrl {
      * The start of the parameters. If an {@code @} comes before the next {@code =}, the character belongs to a password instead.
      */
     private static final Pattern PARAMETERS = Pattern.compile("[?;](?![^=]*@)");
-    /** The start of the parameters for drivers that only know {@code ?}. A {@code ;} belongs to a password there. */
-    private static final Pattern QUERY = Pattern.compile("\\?(?![^=]*@)");
+    /** The start of the parameters for drivers that only know {@code ?}. A {@code ;} belongs to a password there, or is a mistake. */
+    private static final Pattern QUERY = Pattern.compile("\\?(?![^=]*@)|;(?i:user|password|pwd)=");
+    /** A password in a place where some drivers take it for a port or a database, and so quote it. */
+    private static final Pattern MISPLACED =
+            Pattern.compile("(?i)(?://[^/@?:]*:(?!\\d+[/;,])(?=[^?]*@))([^@]*)|;(?:password|pwd)=([^;]*)");
     /** A host as {@code (host=db)(port=3306)}, which MySQL and Oracle accept, or as MySQL's {@code (host=db,port=3306)}. */
     private static final Pattern HOST = Pattern.compile(
             "[(,]\\s*host\\s*=([^(),]*)(\\)?\\s*[(,]\\s*port\\s*=([^(),]*))?", Pattern.CASE_INSENSITIVE);
+
+    /** Shorter parts of a password occur in any message by chance. */
+    private static final int SHORTEST_HIDDEN = 3;
 
     private PublicUrl() {}
 
@@ -33,6 +40,18 @@ public final class PublicUrl {
             return driver + (login < 0 ? "" : address.substring(login));
         }
         return login < 0 ? address : driver + address.substring(login + 1);
+    }
+
+    /** Removes {@code url} and its password from the message of a driver. */
+    static String hiddenIn(String message, String url) {
+        String hidden = message.replace(url, of(url));
+        for (MatchResult found : MISPLACED.matcher(url).results().toList()) {
+            for (String part :
+                    Objects.requireNonNullElse(found.group(1), found.group(2)).split("[:;,/?&@]", -1)) {
+                hidden = part.length() < SHORTEST_HIDDEN ? hidden : hidden.replace(part, "***");
+            }
+        }
+        return hidden;
     }
 
     private static String host(MatchResult found) {

@@ -40,13 +40,14 @@ public final class UrlConnector implements Connector {
             return DriverManager.getConnection(url, properties);
         } catch (SQLException | RuntimeException e) {
             String message = String.valueOf(e.getMessage());
-            if (!message.contains(url)) {
+            String hidden = PublicUrl.hiddenIn(message, url);
+            if (hidden.equals(message) && !message.contains(url)) {
                 throw e;
             }
             // The URL may contain a password, and logs show causes too. So the new exception has no cause.
             throw e instanceof SQLException sql
-                    ? new SQLException(message.replace(url, where()), sql.getSQLState(), sql.getErrorCode())
-                    : new SQLException(message.replace(url, where()));
+                    ? new SQLException(hidden, sql.getSQLState(), sql.getErrorCode())
+                    : new SQLException(hidden);
         }
     }
 

@@ -54,6 +54,6 @@ public final class JdbcProvider implements LockServiceProvider {
             throw new IllegalArgumentException("Tables need a JDBC URL. Write one such as " + example()
                     + ", or tables:jdbc:postgresql://host/database for tables in Postgres.");
         }
-        return new JdbcService(settings.namespace(), url, ServiceUrl.ofValues(settings), context);
+        return new JdbcService(settings.namespace(), url, ServiceUrl.ofValues(settings, context), context);
     }
 }

@@ -43,6 +43,12 @@ public final class Problems {
                 thrown instanceof SQLException || !(thrown.getCause() instanceof SQLException cause) ? thrown : cause;
         String database = "The database at " + where;
         String said = ": " + text(e) + ".";
+        if (said.contains("No suitable driver")) {
+            return new Problem(
+                    "UNREACHABLE",
+                    database + " is unreachable" + said,
+                    "Add the JDBC driver of that database to the class path, or correct the URL.");
+        }
         return switch (e instanceof SQLException sql ? Errors.meaningOf(sql) : Errors.Meaning.OTHER) {
             case AUTHENTICATION ->
                 new Problem(

@@ -20,6 +20,13 @@ class JdbcProviderTest {
     }
 
     @Test
+    void the_first_node_of_a_database_has_a_status_at_once() throws Exception {
+        try (Highlander highlander = Highlander.connect("jdbc:h2:mem:fresh;DB_CLOSE_DELAY=-1")) {
+            assertThat(highlander.status().keys()).isEmpty();
+        }
+    }
+
+    @Test
     void nodes_and_visitors_use_the_schema_and_the_log_in_of_the_settings() throws Exception {
         LockSettings settings = LockSettings.of(
                         "tables:jdbc:h2:mem:provided;DB_CLOSE_DELAY=-1;INIT=create schema if not exists ops")

@@ -41,7 +41,7 @@ public record PostgresService(
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     static PostgresService of(LockSettings given, Context context) {
-        ServiceUrl settings = ServiceUrl.ofValues(given);
+        ServiceUrl settings = ServiceUrl.ofValues(given, context);
         if (!settings.isOn("ledger") && settings.get("ledger-schema").isPresent()) {
             throw new IllegalArgumentException(
                     "The setting ledger-schema is given, but no ledger is kept. Set ledger to true, or leave the schema out.");
