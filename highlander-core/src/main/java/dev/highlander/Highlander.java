@@ -401,10 +401,15 @@ public final class Highlander implements AutoCloseable {
     }
 
     private Messages messages() {
-        return locks.messages()
-                .orElseThrow(() -> new UnsupportedOperationException(
-                        "The lock service carries no messages, so other nodes can't be asked. Ask Singleton.stepDown on"
-                                + " the node itself."));
+        refuseIfClosed();
+        return Visitors.messages(locks);
+    }
+
+    private void refuseIfClosed() {
+        if (locks.condition().phase() == Condition.Phase.CLOSED) {
+            throw new IllegalStateException(
+                    "The lock service is closed, so other nodes can't be asked. Open a new one.");
+        }
     }
 
     private String asker() {
@@ -498,11 +503,12 @@ public final class Highlander implements AutoCloseable {
      *
      * @throws LocksUnavailableException if the lock service can't be asked
      * @throws UnsupportedOperationException if it has no {@linkplain Locks#keyDirectory() directory of keys}
+     * @throws IllegalStateException if it is closed
      */
     public Status status() throws InterruptedException {
+        refuseIfClosed();
         Visitors.firstCondition(locks); // The first node creates the tables, and a peer has to open its port.
-        return new Status(
-                StatusReader.withoutLookAlikes(Visitors.keyDirectory(locks).read()), StatusReader.standstills(locks));
+        return new Status(StatusReader.keys(Visitors.keyDirectory(locks)), StatusReader.standstills(locks));
     }
 
     /**

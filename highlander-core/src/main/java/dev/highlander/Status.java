@@ -37,7 +37,6 @@ public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills
     public static Status of(LockSettings settings) throws InterruptedException {
         Objects.requireNonNull(settings, "settings");
         LockService service = LockServices.of(Context.PLAIN).find(settings);
-        return new Status(
-                StatusReader.withoutLookAlikes(service.keyDirectory().read()), StatusReader.standstills(service));
+        return new Status(StatusReader.keys(service.keyDirectory()), StatusReader.standstills(service));
     }
 }

@@ -46,6 +46,8 @@ class ConnectTest {
 
         assertThat(relay.state()).isEqualTo(State.CLOSED);
         assertThat(first.locks().condition().phase()).isEqualTo(Phase.CLOSED);
+        assertThatThrownBy(first::status).hasMessageContaining("is closed");
+        assertThatThrownBy(() -> first.pause("relay")).hasMessageContaining("is closed");
         first.close();
         try (Highlander second = Highlander.connect(settings("second"))) {
             assertThat(running(second, "relay").isRunning()).isTrue();

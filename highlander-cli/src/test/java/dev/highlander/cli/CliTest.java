@@ -178,7 +178,7 @@ class CliTest {
 
         assertThat(err())
                 .startsWith("highlander: Invalid value of DATABASE_URL: The database URL has")
-                .contains("Or set HIGHLANDER_POSTGRES, which is for highlander alone.");
+                .contains("Or set HIGHLANDER_POSTGRES, which is for highlander alone,");
     }
 
     @Test

@@ -65,6 +65,21 @@ class LocksOptionTest {
     }
 
     @Test
+    void another_name_of_a_cluster_does_not_drop_the_quorum_of_a_url() {
+        Result result = run(Map.of("HIGHLANDER_LOCKS", "cluster://orders?quorum=2"), "explain --cluster backup");
+
+        assertThat(result.status).isEqualTo(64);
+        assertThat(result.err).contains("drop its parameters");
+    }
+
+    @Test
+    void the_url_of_a_spring_application_is_not_ignored_in_silence() {
+        Result result = run(Map.of("HIGHLANDER_URL", "file:", "DATABASE_URL", "postgres://db/app"), "explain");
+
+        assertThat(result.err).contains("Set HIGHLANDER_LOCKS too");
+    }
+
+    @Test
     void the_variable_may_belong_to_a_spring_application() {
         Result result = run(Map.of("HIGHLANDER_LOCKS", "jdbc", "DATABASE_URL", "postgres://db/app"), "explain");
 

@@ -1,6 +1,7 @@
 package dev.highlander.cli.place;
 
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.Settings;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -22,7 +23,10 @@ final class DatabaseVariable {
      *
      * @throws FailedException if it has none
      */
-    static String read(Map<String, String> environment) {
+    static String read(Map<String, String> environment, Settings settings) {
+        if (environment.containsKey("HIGHLANDER_URL")) {
+            settings.warn("HIGHLANDER_URL is for Spring Boot, and has no effect here. Set HIGHLANDER_LOCKS too.");
+        }
         if (!isSet(environment)) {
             throw FailedException.usage("Nothing says where keys are kept. Give --locks URL, set " + NAME
                     + " in the environment, or give --local for this machine alone." + hintAtOthers(environment));
@@ -31,7 +35,10 @@ final class DatabaseVariable {
     }
 
     static FailedException invalid(IllegalArgumentException why) {
-        return FailedException.invalid(NAME, why, " Or set " + OWN + ", which is for highlander alone.");
+        return FailedException.invalid(
+                NAME,
+                why,
+                " Or set " + OWN + ", which is for highlander alone, or HIGHLANDER_LOCKS for another lock service.");
     }
 
     /** PGHOST and others only complete a URL. Without a URL, they may be set for other programs. */

@@ -256,7 +256,7 @@ public final class PlaceOptions implements Settings.Aware {
             case "jdbc" -> Objects.requireNonNull(jdbc);
             case "local" -> "file:";
             case "cluster" -> "cluster:";
-            default -> postgres != null ? postgres : DatabaseVariable.read(environment);
+            default -> postgres != null ? postgres : DatabaseVariable.read(environment, settings);
         };
     }
 
@@ -286,6 +286,11 @@ public final class PlaceOptions implements Settings.Aware {
                 throw FailedException.usage("Both " + settings.shown(first) + " and " + settings.shown(other)
                         + " are given. Give one of them.");
             }
+        }
+        if (first.equals("cluster") && locks != null && locks.matches("(?is)\\s*cluster:.*\\?.*")) {
+            throw FailedException.usage(settings.shown("cluster") + " would replace the URL of "
+                    + settings.shown("locks") + " and drop its parameters, such as a quorum. Give the whole URL in"
+                    + " its place, or make these parameters options.");
         }
     }
 

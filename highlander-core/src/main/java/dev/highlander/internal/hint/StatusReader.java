@@ -3,6 +3,7 @@ package dev.highlander.internal.hint;
 import dev.highlander.Standstill;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
@@ -25,6 +26,23 @@ public final class StatusReader {
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private StatusReader() {}
+
+    /** Reads the keys. Some drivers report an interrupt as a failure of their server. */
+    public static List<Entry> keys(KeyDirectory directory) throws InterruptedException {
+        throwIfInterrupted();
+        try {
+            return withoutLookAlikes(directory.read());
+        } catch (LocksUnavailableException e) {
+            throwIfInterrupted();
+            throw e;
+        }
+    }
+
+    private static void throwIfInterrupted() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+    }
 
     /** Reads the standstills for a visitor: from the notes, or from the nodes if the lock service keeps none. */
     public static List<Standstill> standstills(LockService service) throws InterruptedException {

@@ -52,6 +52,9 @@ public final class JdbcDirectory {
     public Map<String, String> notes(Namespace namespace) {
         try {
             return tables.notes(namespace);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UnavailableException(new LocksUnavailableException("Interrupted while the notes were read.", e));
         } catch (LocksUnavailableException e) {
             throw new UnavailableException(e);
         }

@@ -110,7 +110,7 @@ final class JdbcService implements LockService {
     }
 
     @Override
-    public Optional<Map<String, String>> notes() {
+    public Optional<Map<String, String>> notes() throws InterruptedException {
         return Optional.of(directory.notes(namespace));
     }
 

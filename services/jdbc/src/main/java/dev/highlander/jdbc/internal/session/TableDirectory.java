@@ -24,9 +24,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,7 @@ public final class TableDirectory {
 
     private final Connector connector;
     private final @Nullable String schema;
+    private final Lock reading = new ReentrantLock();
     /** The last heartbeat of each run, kept from one reading to the next. */
     private final Map<String, Beat> beats = new HashMap<>();
 
@@ -99,7 +103,7 @@ public final class TableDirectory {
      *
      * @throws LocksUnavailableException if the database can't be asked
      */
-    public Map<String, String> notes(Namespace namespace) {
+    public Map<String, String> notes(Namespace namespace) throws InterruptedException {
         try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
             return Tables.notes(on(visit.connection), KeyId.of(namespace));
         } catch (SQLException e) {
@@ -111,20 +115,18 @@ public final class TableDirectory {
     }
 
     /** Some drivers wait for ever for a server that is frozen. */
-    private Connection open() {
+    private Connection open() throws InterruptedException {
         LogIns logIns = new LogIns(Time.system(), connector, "directory");
+        CompletableFuture<Connection> logIn = logIns.next();
         try {
-            return logIns.next()
-                    .orTimeout(LOG_IN_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        } catch (CompletionException e) {
+            return logIn.get(LOG_IN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw unavailable(Problems.noReply(connector.where(), LOG_IN_LIMIT), e);
+        } catch (ExecutionException e) {
             Throwable why = Objects.requireNonNullElse(e.getCause(), e);
-            throw unavailable(
-                    why instanceof TimeoutException
-                            ? Problems.noReply(connector.where(), LOG_IN_LIMIT)
-                            : Problems.of(why, connector.where()),
-                    why);
+            throw unavailable(Problems.of(why, connector.where()), why);
         } finally {
+            logIn.cancel(false); // A connection that comes later is closed.
             logIns.close();
         }
     }
@@ -137,8 +139,8 @@ public final class TableDirectory {
         }
     }
 
-    private synchronized List<Entry> entries(Namespace namespace, ToLongFunction<Lease> patience)
-            throws InterruptedException {
+    private List<Entry> entries(Namespace namespace, ToLongFunction<Lease> patience) throws InterruptedException {
+        reading.lockInterruptibly();
         try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
             Statements statements = on(visit.connection);
             List<Row> rows = firstRows(statements, namespace);
@@ -164,6 +166,8 @@ public final class TableDirectory {
             }
         } catch (SQLException e) {
             throw unavailable(Problems.of(e, connector.where()), e);
+        } finally {
+            reading.unlock();
         }
     }
 

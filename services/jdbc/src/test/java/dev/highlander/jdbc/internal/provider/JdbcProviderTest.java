@@ -2,13 +2,18 @@ package dev.highlander.jdbc.internal.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.Highlander;
 import dev.highlander.Status;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class JdbcProviderTest {
@@ -23,6 +28,23 @@ class JdbcProviderTest {
     void the_first_node_of_a_database_has_a_status_at_once() throws Exception {
         try (Highlander highlander = Highlander.connect("jdbc:h2:mem:fresh;DB_CLOSE_DELAY=-1")) {
             assertThat(highlander.status().keys()).isEmpty();
+        }
+    }
+
+    @Test
+    void an_interrupt_ends_the_wait_for_a_server_that_says_nothing() throws Exception {
+        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            FutureTask<Status> status = new FutureTask<>(
+                    () -> Status.of("tables:jdbc:postgresql://127.0.0.1:" + frozen.getLocalPort() + "/app"));
+            Thread asker = new Thread(status);
+            asker.start();
+            try (Socket accepted = frozen.accept()) {
+                assertThat(accepted.isConnected()).isTrue();
+
+                asker.interrupt();
+
+                assertThatThrownBy(status::get).hasCauseInstanceOf(InterruptedException.class);
+            }
         }
     }
 

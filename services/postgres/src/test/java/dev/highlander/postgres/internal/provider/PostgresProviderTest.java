@@ -85,10 +85,14 @@ class PostgresProviderTest {
 
     @Test
     void the_status_of_a_node_that_cannot_connect_fails_and_says_why() {
-        try (Highlander highlander = Highlander.connect("postgres://app@127.0.0.1:" + Ports.take() + "/app")) {
+        String url = "postgres://app@127.0.0.1:" + Ports.take() + "/app";
+        try (Highlander highlander = Highlander.connect(url)) {
             assertThatThrownBy(highlander::status)
                     .isInstanceOf(LocksUnavailableException.class)
                     .hasMessageContaining("UNREACHABLE");
+
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> Status.of(url)).isInstanceOf(InterruptedException.class);
         }
     }
 
