@@ -22,7 +22,7 @@ public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills
         standstills = List.copyOf(standstills);
     }
 
-    /** Does what {@link #of(LockSettings)} does, for the default namespace. */
+    /** Returns the status of the default namespace. See {@link #of(LockSettings)}. */
     public static Status of(String url) throws InterruptedException {
         return of(LockSettings.of(url));
     }

@@ -100,7 +100,7 @@ final class Cli {
         root.setOut(writer(out))
                 .setErr(writer(err))
                 .setStopAtPositional(true) // The remaining words belong to the user's command.
-                .setExpandAtFiles(false) // Its arguments may begin with @.
+                .setExpandAtFiles(false) // The command's arguments may begin with @.
                 .setUsageHelpAutoWidth(false)
                 .setUsageHelpWidth(100)
                 .setExecutionStrategy(this::complete)

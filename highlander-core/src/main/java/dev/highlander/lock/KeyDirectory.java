@@ -7,13 +7,13 @@ import java.util.Optional;
 @FunctionalInterface
 public interface KeyDirectory {
     /**
-     * Asks the lock service for all such keys.
+     * Asks the lock service for all keys that are held or wanted.
      *
      * @throws LocksUnavailableException if the lock service can't be asked
      */
     List<Entry> read() throws InterruptedException;
 
-    /** Does the same for a caller that asks again soon. It may show a holder as silent that {@link #read} would wait for. */
+    /** A quicker {@link #read}, for a caller that polls. It may show a slow holder as silent instead of waiting for it. */
     default List<Entry> glance() throws InterruptedException {
         return read();
     }
@@ -22,7 +22,7 @@ public interface KeyDirectory {
     enum State {
         /** The holder says that it may run its child. */
         RUNNING,
-        /** The holder does not run its child yet, or stops it, or the lock service knows only that it holds the key. */
+        /** The holder has not started its child yet, or is stopping it. Also used if the lock service can't tell. */
         HELD,
         /** The holder does not answer. It is frozen, unreachable or busy. */
         SILENT,
@@ -33,7 +33,7 @@ public interface KeyDirectory {
     /**
      * One key. A key that is held on several sides of a split has an entry for each holder.
      *
-     * @param key the key. A lock service that knows only the number of a text gives that number
+     * @param key the key. A lock service that knows only a text key's number gives the number
      * @param state how the key is held
      * @param holder the holder, if there is one and it is known
      * @param waiting the names of the nodes that wait for the key; absent if the lock service does not know them

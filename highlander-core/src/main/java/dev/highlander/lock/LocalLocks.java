@@ -67,7 +67,7 @@ public final class LocalLocks implements Locks {
 
     private static final long POLL_NANOS = POLL_MILLIS * 1_000_000L;
 
-    /** The guarantee with any settings. Nobody takes over from a frozen process. */
+    /** The guarantee of lock files, which no setting changes. No node takes over from a frozen process. */
     public static final Guarantee GUARANTEE = new Guarantee(
             true,
             true,

@@ -74,13 +74,13 @@ public final class LockSettings {
         return new LockSettings(url, namespace, node, Objects.requireNonNull(length, "length"), values);
     }
 
-    /** The settings that {@link #set} has given, by name. */
+    /** The values given to {@link #set}, by name. */
     public Map<String, String> values() {
         return values;
     }
 
     /**
-     * Gives a setting that only this kind of lock service has, such as {@code ledger} or {@code secret}. Connecting fails if the
+     * Sets a value that is specific to this kind of lock service, such as {@code ledger} or {@code secret}. Connecting fails if the
      * lock service has no setting of that name.
      */
     @CheckReturnValue

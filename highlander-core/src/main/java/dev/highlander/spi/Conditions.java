@@ -12,7 +12,7 @@ public final class Conditions {
     private final Listeners<Condition> listeners = new Listeners<>();
     private volatile Condition present;
 
-    /** Begins with the condition {@code first}. No listener is told of it. */
+    /** Begins with the condition {@code first}. No listener is notified. */
     public Conditions(Condition first) {
         present = first;
     }
@@ -26,7 +26,7 @@ public final class Conditions {
         return listeners.listen(listener);
     }
 
-    /** Sets the condition at once. If it has changed, tells the listeners on {@code teller}. */
+    /** Sets the condition at once. If it has changed, notifies the listeners on {@code teller}. */
     public void become(Condition next, Executor teller) {
         synchronized (this) {
             boolean isSame = next.phase() == present.phase() && next.problem().equals(present.problem());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The guarantee of a lock service in words, as {@code highlander explain} prints it for a command. This class derives the words from
- * the guarantee alone. A lock service overrides those that it knows better.
+ * the guarantee alone. A lock service overrides a method where it can be more precise.
  */
 public class Explanation {
     /** An assumption of every lock service that gives up on a silent node. */
@@ -27,9 +27,9 @@ public class Explanation {
     /**
      * How the command is stopped.
      *
-     * @param grace how long it may take when it is told to stop
-     * @param killedOnLoss whether it has no grace when its key is lost
-     * @param listens whether its guard answers other nodes, so that they can tell when it has died
+     * @param grace how long the command may take to stop
+     * @param killedOnLoss whether the command is killed without a grace when its key is lost
+     * @param listens whether its guard answers other nodes, so that they can tell when the command has died
      */
     public record Stop(Duration grace, boolean killedOnLoss, boolean listens) {
         /** The grace when the key is lost, which the lease limits. */
@@ -95,7 +95,7 @@ public class Explanation {
                 Mishap.HANG);
     }
 
-    /** The case of a frozen process whose hold can't be lost. */
+    /** The case of a frozen process that keeps its key, because there is no lease. */
     protected final Case frozenWithoutLease() {
         return new Case(
                 "hang",

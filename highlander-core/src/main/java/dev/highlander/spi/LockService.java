@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One namespace of the lock service at one URL. It holds no resources itself. Its {@code toString()} names it for people, without
- * secrets: "Postgres at db.example", for example.
+ * One namespace of the lock service at one URL. This object holds no resources. Its {@code toString()} names the service for
+ * people, without secrets: "Postgres at db.example", for example.
  *
  * <p>It serves nodes by {@link #open}, and <em>visitors</em> by {@link #keyDirectory}, {@link #notes} and {@link #visit}. A visitor is
  * a program that claims nothing, such as {@code highlander status}. By default, a visitor connects as a node with the
- * default lease for a moment, so override these methods if a node leaves traces or must have the lease of the others. Its
+ * default lease for a moment, so override these methods if a node leaves traces or must have the lease of the others. A visitor's
  * calls block, and throw {@link LocksUnavailableException} if the lock service can't be asked.
  */
 public interface LockService {
@@ -35,7 +35,7 @@ public interface LockService {
         return open(settings.node().orElseGet(Node::here), settings.lease().orElse(defaultLease()));
     }
 
-    /** The lease of a node that is given none. */
+    /** The default lease of a node. */
     default Lease defaultLease() {
         return Lease.DEFAULT;
     }
@@ -48,7 +48,7 @@ public interface LockService {
     Guarantee guarantee(Lease lease);
 
     /**
-     * The guarantee in words. By default, they follow from its {@linkplain Guarantee#bounds() bounds}.
+     * The guarantee in words. By default, the text is derived from the {@linkplain Guarantee#bounds() bounds}.
      *
      * @param connected a node that has connected, and so may know more than the settings say
      */
@@ -61,7 +61,7 @@ public interface LockService {
         return false;
     }
 
-    /** Whether the nodes themselves keep the keys, so that a node that only tries the connection would count for their quorum. */
+    /** Whether the nodes themselves keep the keys. If so, even a node that only tests the connection counts for the quorum. */
     default boolean isPeerToPeer() {
         return false;
     }
@@ -104,7 +104,10 @@ public interface LockService {
      */
     @FunctionalInterface
     interface Visit<T> {
-        /** The arguments work until this returns. {@code patience} is how long a node's answer may take. */
+        /**
+         * Runs the exchange. The arguments are valid until this method returns. {@code patience} is how long a node's answer may
+         * take.
+         */
         T with(Messages nodes, Optional<Notes> notes, Duration patience) throws InterruptedException;
     }
 }

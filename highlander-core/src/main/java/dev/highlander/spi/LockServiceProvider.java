@@ -28,10 +28,10 @@ public interface LockServiceProvider {
     }
 
     /**
-     * Checks the URL and the settings, without connecting. {@link ServiceUrl} reads both. The node and the lease of {@code
-     * settings} do not count here, because {@link LockService#open} is told them.
+     * Checks the URL and the settings, without connecting. {@link ServiceUrl} reads both. Ignore the node and the lease of
+     * {@code settings}: {@link LockService#open} gets them as arguments.
      *
-     * @throws IllegalArgumentException if they are wrong. Its message must not contain a secret
+     * @throws IllegalArgumentException if the URL or a setting is wrong. The message must not contain a secret
      */
     LockService configure(LockSettings settings, Context context);
 

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** The lock services that a program has on its class path or module path. All front ends find a provider here. */
 public final class LockServices {
-    /** A class loader that can't read its resources fails in the same way at each attempt. */
+    /** Limits the attempts to load providers, because a class loader that can't read its resources fails every time. */
     private static final int MOST_FAILURES = 10;
 
     private final Context context;
@@ -27,7 +27,7 @@ public final class LockServices {
         this.context = context;
     }
 
-    /** Loads all providers. One that can't be loaded is named in the message about a URL that no other one accepts. */
+    /** Loads all providers. A provider that fails to load is reported later, if no other provider accepts a URL. */
     public static LockServices of(Context context) {
         LockServices services = new LockServices(context);
         Iterator<LockServiceProvider> found = ServiceLoader.load(LockServiceProvider.class, context.classLoader())
@@ -83,7 +83,7 @@ public final class LockServices {
         return Optional.ofNullable(found);
     }
 
-    /** Returns the provider with that {@linkplain LockServiceProvider#name() name}, if there is one. */
+    /** Returns the provider with the given {@linkplain LockServiceProvider#name() name}, if there is one. */
     public Optional<LockServiceProvider> named(String name) {
         for (LockServiceProvider provider : providers) {
             if (provider.name().equals(name)) {
@@ -94,7 +94,7 @@ public final class LockServices {
     }
 
     /**
-     * Returns the lock service of that provider. Does not connect.
+     * Returns the lock service that {@code provider} configures. Does not connect.
      *
      * @throws IllegalArgumentException if the URL or a setting is wrong
      */

@@ -49,7 +49,7 @@ public final class MessageBoard implements Messages {
         return listeners.areThere();
     }
 
-    /** Tells the listeners a text that has arrived. Call this on the service's thread. */
+    /** Passes a received text to the listeners. Call this on the service's thread. */
     public void arrived(String text) {
         listeners.tell(text);
     }

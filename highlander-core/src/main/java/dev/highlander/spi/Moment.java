@@ -3,7 +3,7 @@ package dev.highlander.spi;
 import dev.highlander.time.Time;
 
 /**
- * A moment on all clocks of a node, for protocols whose tokens show the time.
+ * A moment on all clocks of a node, for protocols that derive tokens from the wall clock.
  *
  * @param at {@link Time#nanos()}
  * @param leap {@link Time#leap()}, as in {@link Sent}

@@ -16,8 +16,8 @@ public final class NoteBoard implements Notes {
     private final Listeners<Map<String, String>> listeners = new Listeners<>();
 
     /**
-     * {@code keeper} gets each id and its text. {@code whenHeard} runs when a listener is added. The service must then
-     * call {@link #read} before it grants any later claim. Both run on any thread, and return at once.
+     * {@code keeper} stores a text under its id. {@code whenHeard} runs when a listener is added. The service must then call
+     * {@link #read} before it grants any later claim. Both callbacks may run on any thread, and must return at once.
      */
     public NoteBoard(BiFunction<String, String, CompletionStage<Boolean>> keeper, Runnable whenHeard) {
         this.keeper = keeper;
@@ -39,7 +39,7 @@ public final class NoteBoard implements Notes {
         return subscription;
     }
 
-    /** Tells the listeners all notes that there are. Call this on the service's thread. */
+    /** Passes all existing notes to the listeners. Call this on the service's thread. */
     public void read(Map<String, String> all) {
         listeners.tell(Map.copyOf(all));
     }

@@ -9,14 +9,14 @@ import dev.highlander.time.Time;
  * @param leap {@link Time#leap()}, read before {@code at}: a sleep between the two then shortens the lease instead of being missed
  */
 public record Sent(long at, long leap) {
-    /** The present moment. Call this before anything of the request is sent. */
+    /** The present moment. Call this before any part of the request is sent. */
     public static Sent now(Time time) {
         long leap = time.leap();
         return new Sent(time.nanos(), leap);
     }
 
     /**
-     * The end of a lease that counts from this moment. Time in which the computer has slept since is subtracted,
+     * The end of a lease that counts from this moment. Any time that the computer has spent suspended since then is subtracted,
      * because {@link Time#nanos()} leaves it out.
      */
     public long deadBy(long leaseNanos, long leapNow) {

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /**
  * Reads a URL of the form {@code scheme:location?name=value&name=value}, together with the values of {@link LockSettings#set}. A
- * setting means the same in both places. Percent escapes are decoded, and a plus sign stays one.
+ * setting means the same in both places. Percent escapes are decoded, but a plus sign does not become a space.
  */
 public final class ServiceUrl {
     private static final int LONGEST_SECRET = 4096;
@@ -68,7 +68,7 @@ public final class ServiceUrl {
         int equals = parameter.indexOf('=');
         String name = equals < 0 ? parameter : parameter.substring(0, equals);
         if (!provider.settings().contains(name)) {
-            // After a password with an ampersand, the name is the rest of that password.
+            // If a password contains an ampersand, this name is the rest of the password.
             boolean mayBeSecret = inUrl.contains("secret") || inUrl.contains("password");
             throw new IllegalArgumentException(
                     mayBeSecret
@@ -152,7 +152,10 @@ public final class ServiceUrl {
         };
     }
 
-    /** Returns the exception for a setting with a wrong value, which it quotes. {@code expected} follows the word "Write". */
+    /**
+     * Returns the exception for a setting with a wrong value. Its message quotes the value, then says "Write" and
+     * {@code expected}.
+     */
     public IllegalArgumentException invalid(String name, String expected) {
         return new IllegalArgumentException("The setting " + name + " has the value \""
                 + printable(values.getOrDefault(name, "")) + "\". Write " + expected + ".");

@@ -22,7 +22,7 @@ public final class TextFile {
     /**
      * Returns the text without its byte order mark. The text is UTF-8 unless that mark says otherwise.
      *
-     * @param most how many bytes it may have
+     * @param most the largest allowed size, in bytes
      * @param unusable makes the exception from a reason, such as "there is no such file"
      */
     public static String read(Path path, int most, Function<String, ? extends RuntimeException> unusable) {

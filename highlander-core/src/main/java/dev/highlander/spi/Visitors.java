@@ -57,14 +57,14 @@ public final class Visitors {
         }
     }
 
-    /** The key directory of {@code locks}, or an {@link UnsupportedOperationException}. */
+    /** Returns the key directory of {@code locks}. Throws {@link UnsupportedOperationException} if there is none. */
     public static KeyDirectory keyDirectory(Locks locks) {
         return locks.keyDirectory()
                 .orElseThrow(() -> new UnsupportedOperationException(
                         "This lock service can't list its keys. Ask a node for the state of its singletons."));
     }
 
-    /** The messages of {@code locks}, or an {@link UnsupportedOperationException}. */
+    /** Returns the messages of {@code locks}. Throws {@link UnsupportedOperationException} if there are none. */
     public static Messages messages(Locks locks) {
         return locks.messages()
                 .orElseThrow(
@@ -75,7 +75,7 @@ public final class Visitors {
     /**
      * Reads all notes, by their ids. Empty if {@code locks} keep none.
      *
-     * @throws LocksUnavailableException if they do not arrive in time
+     * @throws LocksUnavailableException if the notes do not arrive in time
      */
     public static Optional<Map<String, String>> notes(Locks locks) throws InterruptedException {
         if (locks.notes().isEmpty()) {

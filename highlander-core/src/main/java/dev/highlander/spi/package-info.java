@@ -10,8 +10,8 @@
  *       form} of each key, and uses {@link dev.highlander.spi.Conditions} for its condition and {@link dev.highlander.spi.Closing}
  *       for its close;
  *   <li>a protocol, which decides without threads, I/O and clocks when a key is held, startable and lost;
- *   <li>a thread that talks to the server. Before each request it takes {@link dev.highlander.spi.Sent#now}, from which trust
- *       counts. It tells claimants through {@link dev.highlander.spi.Claimants}.
+ *   <li>a thread that talks to the server. Before each request it calls {@link dev.highlander.spi.Sent#now}, where the lease
+ *       begins. It notifies claimants through {@link dev.highlander.spi.Claimants}.
  * </ul>
  */
 @NullMarked

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An operating-system command as a recipe for children. Immutable.
  *
- * <p>The child has ended when the command and all its descendants that were known at its stop are gone. A process that
- * has left the tree earlier is not found, and the command outlives this JVM if the JVM is killed. The
- * {@code highlander} command line handles both cases.
+ * <p>A stop notes the command's descendants. The child has ended when they and the command are gone. This has two limits: a stop
+ * misses a process that left the tree earlier, and the command keeps running if this JVM is killed. The {@code highlander}
+ * command line handles both cases.
  */
 public final class Command implements Start {
     private final List<String> words;

@@ -152,7 +152,7 @@ final class MarkedProcesses {
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     }
 
-    /** The state is that of the main thread. */
+    /** Whether the main thread has ended. The state in {@code /proc} says nothing about other threads. */
     private static boolean isEnded(String[] fields) {
         return fields[0].equals("Z") || fields[0].equals("X");
     }

@@ -197,7 +197,7 @@ public final class Settings {
         warnings.accept(text);
     }
 
-    /** Returns the values of variables and the file as further words for the command line. */
+    /** Turns the values from variables and the configuration file into further command-line arguments. */
     public List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         found.values().forEach(setting -> arguments.addAll(arguments(setting)));

@@ -27,8 +27,8 @@ final class IfFree {
     private static final long LOOK_MILLIS = 100;
     private static final long PATIENCE_SECONDS = 10;
     /**
-     * A holder with this node's name is usually its own new grant. After this many looks, it is another node of the same
-     * name.
+     * A holder with this node's name is usually this node itself, whose grant is about to arrive. After this many looks, the
+     * holder counts as another node with the same name.
      */
     private static final int SAME_NAME_LOOKS = 10;
 

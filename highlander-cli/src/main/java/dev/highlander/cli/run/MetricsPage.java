@@ -6,7 +6,7 @@ import dev.highlander.micrometer.HighlanderMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
-/** The metrics of this node as Prometheus reads them. It loads many classes, so only a run that answers by HTTP has one. */
+/** This node's metrics in Prometheus' format. The page loads many classes, so it is created only with {@code --http}. */
 final class MetricsPage {
     /** Prometheus' text format. */
     static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";

@@ -45,7 +45,7 @@ public final class FileProvider implements LockServiceProvider {
         return new FileService(settings.namespace(), beside.isEmpty() ? null : Path.of(beside));
     }
 
-    /** Refuses a relative path, with which each working directory would get lock files of its own. */
+    /** Refuses a relative path, because processes in different working directories would not exclude each other. */
     private static String path(String location) {
         String path = location;
         if (location.startsWith("//")) {

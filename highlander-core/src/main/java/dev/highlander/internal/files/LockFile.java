@@ -187,7 +187,7 @@ public final class LockFile {
     public synchronized void unlock() throws IOException {
         FileLock present = lock;
         if (present != null) {
-            if (present.isValid()) { // otherwise an interrupt has closed the channel, which released the lock
+            if (present.isValid()) { // An interrupt may have closed the channel, and so released the lock.
                 present.release();
             }
             lock = null;

@@ -23,7 +23,7 @@ public sealed interface PlacementMessage {
     /** The node has these keys or waits for them. The {@code first} message replaces its earlier list, and the others add to it. */
     record Takes(String id, boolean first, List<Integer> keys) implements PlacementMessage {}
 
-    /** The node should get these keys, which are about to come free. */
+    /** Names the node that should get {@code keys}, which are about to become free. */
     record Next(String id, List<Integer> keys) implements PlacementMessage {}
 
     /** The node no longer takes part. It has closed all its singletons, or has too many. */

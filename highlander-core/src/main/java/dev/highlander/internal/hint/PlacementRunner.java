@@ -64,7 +64,10 @@ public final class PlacementRunner {
         }
     }
 
-    /** Grants that came after a message may be queued already. They would start children that are meant for another node. */
+    /**
+     * Handles received messages before any queued grant. Otherwise a later grant could start a child that is meant for another
+     * node.
+     */
     private void lookBeforeGrants() {
         if (locks.time().nanos() < restsUntil) {
             lookBy(restsUntil);

@@ -148,7 +148,7 @@ public final class Requester {
         }
     }
 
-    /** Runs a machine until it has a result. {@code make} gets the time in nanoseconds. */
+    /** Runs a machine until it has a result. {@code make} creates the machine from the current time in nanoseconds. */
     private static <R> R run(Messages nodes, LongFunction<? extends RequestMachine<R>> make)
             throws InterruptedException {
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();

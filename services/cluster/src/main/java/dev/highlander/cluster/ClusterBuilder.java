@@ -309,8 +309,8 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Returns the directory of the keys of {@link #namespace}, for a program that is not a member. It needs {@link #peers} or {@link
-     * #dns}, of which one has to answer, and the {@link #secret}. A member that takes more than a second to answer is shown as silent.
+     * Returns the directory of the keys of {@link #namespace}, for a program that is not a member. Set the {@link #secret}, and
+     * {@link #peers} or {@link #dns}. At least one member must answer. A member that takes more than a second is shown as silent.
      *
      * @throws IllegalArgumentException if the settings do not say whom to ask
      */

@@ -40,7 +40,7 @@ final class Link implements Receiver, ChannelListener {
         opened = true;
         View view = channel.getView();
         if (view != null) {
-            viewAccepted(view); // A channel on top of another one does not hear of the present view.
+            viewAccepted(view); // JGroups does not report the current view to a channel on top of another.
         }
     }
 

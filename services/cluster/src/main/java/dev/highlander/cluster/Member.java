@@ -297,7 +297,7 @@ final class Member {
         if (!view.members().contains(from)) {
             report(view, now); // The registry may be waiting for this member alone.
         } else if (from.equals(view.coordinator())) {
-            receivedGrants = 0; // New locks on the same channel would number their grants from one again.
+            receivedGrants = 0; // The coordinator may reopen its locks on this channel, and count grants from 1.
             reportAt = Math.min(reportAt, now.at() + settings.lease().heartbeat());
         }
     }

@@ -48,7 +48,7 @@ final class TermConnection {
     /** How long a cancel may take at most. It gets a tenth of the time for which the key was still certain. */
     private static final long LONGEST_CANCEL_MILLIS = 1_000;
 
-    /** Lets a cancel begin even if no time is left: drivers refuse it after the abort. */
+    /** The least time that a cancel gets before the abort, because drivers refuse to cancel on an aborted connection. */
     private static final long SHORTEST_CANCEL_MILLIS = 10;
 
     /** How long a connection may take to return to its pool before it counts as hanging. */

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 /**
  * Provides the tables of the database at a JDBC URL.
  *
- * <p>A URL of Postgres means advisory locks, and means tables only after {@code tables:}. That holds whether highlander-postgres is
- * present or not. Otherwise, nodes with the same URL and other jars would not exclude each other.
+ * <p>A Postgres URL means advisory locks, unless it begins with {@code tables:}. Without that prefix, this provider refuses
+ * the URL even if highlander-postgres is missing. Otherwise, nodes with the same URL and different jars would not exclude each other.
  */
 public final class JdbcProvider implements LockServiceProvider {
     private static final String TABLES = "tables:";

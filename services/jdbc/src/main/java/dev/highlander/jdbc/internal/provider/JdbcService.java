@@ -23,19 +23,19 @@ import java.util.regex.Pattern;
 /** The tables of one SQL database. */
 final class JdbcService implements LockService {
     /**
-     * Finds a parameter anywhere, {@code user:password@} after the slashes, or Oracle's {@code user/password@}. With SQL Server, a
-     * port and parameters may follow the slashes too.
+     * Finds a password: a parameter anywhere, {@code user:password@} after the slashes, or Oracle's {@code user/password@}. With
+     * SQL Server, a port and parameters may follow the slashes too.
      */
     private static final Pattern PASSWORD = Pattern.compile(
             "(password\\d?|pwd|secret|token)\\s*=\\s*[^\\s&;,)]|//[^/@?]*:(?!\\d*;\\w+=)[^/@?]+@|^jdbc:oracle:[^/@]*/[^@]+@",
             Pattern.CASE_INSENSITIVE);
 
-    /** H2 and HSQLDB in this process. Their other URLs name a file or a server. */
+    /** Matches the URLs of H2 and HSQLDB that mean a database in this process. */
     private static final Pattern IN_MEMORY = Pattern.compile("jdbc:(h2|hsqldb):mem[A-Za-z]*:");
 
     private static final Pattern IN_A_FILE = Pattern.compile("jdbc:h2:(?!tcp:|ssl:)");
 
-    /** The lease of a visitor is short, because the tables may allow no longer one. */
+    /** The lease of a visitor is short, because the tables may refuse a longer one. */
     private static final Lease VISIT = Lease.of(Duration.ofSeconds(2));
 
     /** Enough for a connection, and for two nodes that look for messages once a second. */

@@ -14,20 +14,20 @@ import java.util.Set;
 public final class Errors {
     /** The meaning of an error, with the SQL states and the vendors' numbers that have it. */
     enum Meaning {
-        /** The numbers belong to SQL Server and Oracle. */
+        /** The numbers are error codes of SQL Server and Oracle. */
         AUTHENTICATION(Set.of("28"), Set.of(18452, 18456, 18486, 18487, 18488, 1017, 28000, 28001)),
-        /** The numbers belong to MySQL, SQL Server and Oracle. */
+        /** The numbers are error codes of MySQL, SQL Server and Oracle. */
         TOO_MANY_CONNECTIONS(Set.of("53300"), Set.of(1040, 1203, 1226, 10928, 10929, 17809, 12516, 12519, 12520)),
-        /** The numbers belong to MySQL and SQL Server. */
+        /** The numbers are error codes of MySQL and SQL Server. */
         NO_DATABASE(Set.of("3D"), Set.of(1044, 1049, 4060)),
-        /** The numbers belong to MySQL, SQL Server, Oracle and H2. */
+        /** The numbers are error codes of MySQL, SQL Server, Oracle and H2. */
         READ_ONLY(Set.of("25006"), Set.of(1290, 1836, 3906, 16000, 90097)),
         /** The server has ended a wait for a lock. The numbers belong to SQL Server, Oracle and H2. */
         LOCKED(Set.of("55P03"), Set.of(1222, 54, 1013, 50200)),
         /** A deadlock or a lost race. The numbers belong to Oracle and H2. */
         UNDONE(Set.of("40"), Set.of(60, 8177, 90131)),
         DUPLICATE(Set.of("23"), Set.of()),
-        /** The numbers belong to Azure SQL. */
+        /** The numbers are error codes of Azure SQL. */
         UNREACHABLE(Set.of("08", "57P"), Set.of(4221, 40197, 40501, 40613, 49918, 49919, 49920)),
         /** A privilege, a table or a function is missing. The numbers belong to MySQL, SQL Server and H2. */
         REFUSED(

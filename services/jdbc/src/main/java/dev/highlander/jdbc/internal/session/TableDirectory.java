@@ -79,10 +79,11 @@ public final class TableDirectory {
     }
 
     /**
-     * Returns the directory of the keys of a namespace that are held, and of those that are numbers.
+     * Returns the directory of held keys: those of {@code namespace}, and numeric keys, which belong to no namespace.
      *
      * <p>A reading waits until each holder has sent a heartbeat, which takes 0.2 of its lease. A holder that sends none for half of
-     * its lease is silent, and a glance waits no longer. After 1.25 leases it holds nothing, because any node may take its keys.
+     * its lease is silent, and a glance waits only that long. After 1.25 leases the node holds nothing, because any node may take
+     * its keys.
      */
     public KeyDirectory of(Namespace namespace) {
         return new KeyDirectory() {
