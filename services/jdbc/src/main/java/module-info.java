@@ -13,7 +13,7 @@ module dev.highlander.jdbc {
             dev.highlander.spring;
     exports dev.highlander.jdbc.internal.protocol to
             dev.highlander.postgres;
-    exports dev.highlander.jdbc.internal.session to
+    exports dev.highlander.jdbc.internal.sql to
             dev.highlander.postgres;
 
     provides dev.highlander.spi.LockServiceProvider with

@@ -9,7 +9,7 @@ import dev.highlander.drills.LockPlace;
 import dev.highlander.drills.ServerPlace;
 import dev.highlander.drills.judge.BoundsKept;
 import dev.highlander.drills.judge.CommandVerdict;
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.embedded.Namespaces;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Bounds.Mishap;

@@ -4,7 +4,7 @@ import dev.highlander.drills.Cluster;
 import dev.highlander.drills.Drill;
 import dev.highlander.drills.DrillException;
 import dev.highlander.drills.Listener;
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Verdict;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;

@@ -3,7 +3,7 @@ package dev.highlander.bench;
 import dev.highlander.drills.DrillNode;
 import dev.highlander.drills.NaiveNode;
 import dev.highlander.drills.NodeArguments;
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 
 /** A way to run one of something. */
 enum Rival {

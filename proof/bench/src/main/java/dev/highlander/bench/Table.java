@@ -1,6 +1,6 @@
 package dev.highlander.bench;
 
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Figures;
 import dev.highlander.drills.judge.Takeover;
 import dev.highlander.drills.judge.Verdict;

@@ -2,7 +2,7 @@ package dev.highlander.demo;
 
 import dev.highlander.drills.Cluster;
 import dev.highlander.drills.Drill;
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.drills.judge.Verdict;
 import dev.highlander.embedded.PostgresServer;

@@ -3,7 +3,7 @@ package dev.highlander.demo;
 import dev.highlander.demo.Chapter.Kind;
 import dev.highlander.demo.Paper.Ink;
 import dev.highlander.drills.DrillException;
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Report;
 import dev.highlander.drills.judge.Takeover;
 import dev.highlander.drills.judge.Verdict;

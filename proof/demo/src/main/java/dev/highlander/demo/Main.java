@@ -1,6 +1,6 @@
 package dev.highlander.demo;
 
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.lock.Lease;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -2,7 +2,7 @@ package dev.highlander.demo;
 
 import dev.highlander.demo.Paper.Ink;
 import dev.highlander.drills.Listener;
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Line;
 import dev.highlander.drills.judge.Marker;
 import java.util.Locale;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.lock.Lease;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;

@@ -1,7 +1,8 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.fault.Fault;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.drills.judge.Body;
-import dev.highlander.drills.judge.Fault;
 import dev.highlander.drills.judge.Judge;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.drills.judge.Marker;

@@ -2,8 +2,8 @@ package dev.highlander.drills;
 
 import static dev.highlander.drills.judge.MachineClock.millis;
 
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.CommandVerdict;
-import dev.highlander.drills.judge.Fault;
 import dev.highlander.drills.judge.Judge;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.drills.judge.MachineLoad;

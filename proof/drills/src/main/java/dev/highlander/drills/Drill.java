@@ -2,7 +2,8 @@ package dev.highlander.drills;
 
 import static dev.highlander.drills.judge.MachineClock.millis;
 
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.drills.judge.Marker.What;
 import dev.highlander.embedded.Shutdown;

@@ -1,5 +1,6 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.embedded.LocalServer;
 import java.util.ArrayList;
 import java.util.List;

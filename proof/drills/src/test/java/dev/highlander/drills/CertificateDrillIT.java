@@ -1,19 +1,19 @@
 package dev.highlander.drills;
 
-import static dev.highlander.drills.judge.Fault.FORGED_DEATH;
-import static dev.highlander.drills.judge.Fault.FREEZE_AND_SIGKILL;
-import static dev.highlander.drills.judge.Fault.FREEZE_NODE;
-import static dev.highlander.drills.judge.Fault.FREEZE_SHORT;
-import static dev.highlander.drills.judge.Fault.SIGKILL;
-import static dev.highlander.drills.judge.Fault.SIGTERM;
-import static dev.highlander.drills.judge.Fault.SILENCE;
-import static dev.highlander.drills.judge.Fault.SILENCE_FROM_SERVER;
-import static dev.highlander.drills.judge.Fault.TERMINATE_BACKEND;
+import static dev.highlander.drills.fault.Fault.FORGED_DEATH;
+import static dev.highlander.drills.fault.Fault.FREEZE_AND_SIGKILL;
+import static dev.highlander.drills.fault.Fault.FREEZE_NODE;
+import static dev.highlander.drills.fault.Fault.FREEZE_SHORT;
+import static dev.highlander.drills.fault.Fault.SIGKILL;
+import static dev.highlander.drills.fault.Fault.SIGTERM;
+import static dev.highlander.drills.fault.Fault.SILENCE;
+import static dev.highlander.drills.fault.Fault.SILENCE_FROM_SERVER;
+import static dev.highlander.drills.fault.Fault.TERMINATE_BACKEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.drills.NodeArguments.Mode;
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Report;
 import dev.highlander.drills.judge.Verdict;
 import dev.highlander.embedded.PostgresServer;

@@ -2,7 +2,7 @@ package dev.highlander.drills;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Takeover;
 import dev.highlander.drills.judge.Verdict;
 import dev.highlander.lock.Lease;

@@ -3,7 +3,7 @@ package dev.highlander.drills;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.drills.NodeArguments.Mode;
-import dev.highlander.drills.judge.Fault;
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Report;
 import dev.highlander.drills.judge.Verdict;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.highlander.jdbc;
 
 import dev.highlander.jdbc.internal.connection.UrlConnector;
-import dev.highlander.jdbc.internal.session.TableDirectory;
+import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;

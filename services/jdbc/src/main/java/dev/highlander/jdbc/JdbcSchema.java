@@ -1,6 +1,6 @@
 package dev.highlander.jdbc;
 
-import dev.highlander.jdbc.internal.session.Dialect;
+import dev.highlander.jdbc.internal.sql.Dialect;
 import dev.highlander.lock.Lease;
 import java.util.List;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package dev.highlander.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.jdbc.internal.session.KeyId;
+import dev.highlander.jdbc.internal.sql.KeyId;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Hold;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
-import dev.highlander.jdbc.internal.session.Problems;
+import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.lock.Condition;
 import java.sql.SQLException;
 import java.util.List;

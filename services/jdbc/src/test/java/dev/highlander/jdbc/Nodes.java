@@ -3,8 +3,8 @@ package dev.highlander.jdbc;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.jdbc.internal.protocol.Request;
-import dev.highlander.jdbc.internal.session.Tables;
-import dev.highlander.jdbc.internal.session.TablesTest;
+import dev.highlander.jdbc.internal.sql.Tables;
+import dev.highlander.jdbc.internal.sql.TablesTest;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import java.sql.Connection;

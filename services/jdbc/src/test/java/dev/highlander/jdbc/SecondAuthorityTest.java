@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.embedded.PostgresServer;
-import dev.highlander.jdbc.internal.session.KeyId;
+import dev.highlander.jdbc.internal.sql.KeyId;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Key;

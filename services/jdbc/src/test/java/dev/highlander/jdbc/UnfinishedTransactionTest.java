@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.PostgresServer;
-import dev.highlander.jdbc.internal.session.KeyId;
+import dev.highlander.jdbc.internal.sql.KeyId;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import java.sql.Connection;

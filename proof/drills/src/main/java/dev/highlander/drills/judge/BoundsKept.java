@@ -1,5 +1,6 @@
 package dev.highlander.drills.judge;
 
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Guarantee;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package dev.highlander.drills.judge;
 
 import static dev.highlander.drills.judge.MachineClock.millis;
 
+import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Marker.What;
 import java.util.ArrayList;
 import java.util.Collection;

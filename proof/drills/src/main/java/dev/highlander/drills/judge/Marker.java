@@ -1,5 +1,6 @@
 package dev.highlander.drills.judge;
 
+import dev.highlander.drills.fault.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

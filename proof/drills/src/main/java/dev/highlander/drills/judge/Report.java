@@ -1,5 +1,6 @@
 package dev.highlander.drills.judge;
 
+import dev.highlander.drills.fault.Fault;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

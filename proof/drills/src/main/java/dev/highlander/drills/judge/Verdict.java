@@ -1,5 +1,6 @@
 package dev.highlander.drills.judge;
 
+import dev.highlander.drills.fault.Fault;
 import java.util.List;
 import java.util.stream.LongStream;
 

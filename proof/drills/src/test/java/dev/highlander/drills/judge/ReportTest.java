@@ -3,6 +3,7 @@ package dev.highlander.drills.judge;
 import static dev.highlander.drills.judge.MachineClock.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.drills.fault.Fault;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.highlander.jdbc.internal.provider;
 
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
-import dev.highlander.jdbc.internal.session.TableDirectory;
+import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;

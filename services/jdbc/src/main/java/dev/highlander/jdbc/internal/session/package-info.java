@@ -1,6 +1,6 @@
 /**
- * Runs the protocol against a database. {@code JdbcSession} carries out its actions, and {@code Tables} turns its requests into the SQL
- * of each {@code Dialect}. Only Highlander's own modules may use the package.
+ * Runs the protocol against a database: {@code JdbcSession} carries out its actions over a {@code TableLink}. Only Highlander's own
+ * modules may use the package.
  */
 @NullMarked
 package dev.highlander.jdbc.internal.session;

@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.jdbc.internal.protocol.Server;
 import dev.highlander.lock.Condition.Problem;
@@ -25,15 +25,15 @@ public final class Problems {
 
     private Problems() {}
 
-    static boolean isTemporary(Problem problem) {
+    public static boolean isTemporary(Problem problem) {
         return TEMPORARY.contains(problem.code());
     }
 
-    static boolean isOutage(Problem problem) {
+    public static boolean isOutage(Problem problem) {
         return OUTAGES.contains(problem.code());
     }
 
-    static boolean isLocked(Problem problem) {
+    public static boolean isLocked(Problem problem) {
         return problem.code().equals("LOCKED");
     }
 
@@ -159,14 +159,14 @@ public final class Problems {
                 "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
     }
 
-    static Problem untested(Dialect dialect) {
+    public static Problem untested(Dialect dialect) {
         return new Problem(
                 "UNTESTED",
                 "Highlander is not tested on " + dialect.product() + ".",
                 "Run LocksContract on your server, as the guide to testing shows, and try a failover before you rely on it.");
     }
 
-    static Problem readsElsewhere(String where) {
+    public static Problem readsElsewhere(String where) {
         return new Problem(
                 "READS_ELSEWHERE",
                 "This node does not find again what it has written through " + where
@@ -245,7 +245,7 @@ public final class Problems {
                         + lease.toMillis() + "\" while all nodes are stopped, or give this node a shorter lease.");
     }
 
-    static Problem firstWait(Duration wait, Server server, boolean rowsAreLost) {
+    public static Problem firstWait(Duration wait, Server server, boolean rowsAreLost) {
         String what = "This node takes no key for " + DurationText.of(wait) + ", because ";
         if (rowsAreLost) {
             return new Problem(

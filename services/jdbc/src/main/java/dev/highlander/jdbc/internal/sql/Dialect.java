@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.lock.Messages;
 import java.sql.Connection;
@@ -207,7 +207,7 @@ public enum Dialect {
     }
 
     /** Whether Highlander's own tests run on this database. */
-    final boolean isTested() {
+    public final boolean isTested() {
         return this != ORACLE && this != SQL_SERVER;
     }
 

@@ -1,8 +1,8 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.jdbc.internal.protocol.Server;
-import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,10 +1,10 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.LogIns;
 import dev.highlander.jdbc.internal.protocol.TableRules;
-import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;

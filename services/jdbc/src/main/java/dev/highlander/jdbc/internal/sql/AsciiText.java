@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 /** Stores names in ASCII, because a table may have any encoding. It writes {@code \u0142} for a character such as ł. */
 public final class AsciiText {

@@ -1,10 +1,10 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.jdbc.internal.protocol.Beats;
 import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.jdbc.internal.protocol.TableRules;
-import dev.highlander.jdbc.internal.session.TableSql.Sql;
-import dev.highlander.jdbc.internal.session.Tables.KeyRow;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
+import dev.highlander.jdbc.internal.sql.Tables.KeyRow;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.Moment;

@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;

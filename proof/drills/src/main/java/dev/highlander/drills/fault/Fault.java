@@ -1,4 +1,4 @@
-package dev.highlander.drills.judge;
+package dev.highlander.drills.fault;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.fault;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * A wire to the server that can go silent without closing: nothing passes, not even the end of a stream, until it heals;
  * then what was sent meanwhile arrives after all, as it would from a network that had held it back.
  */
-final class SilentProxy implements AutoCloseable {
+public final class SilentProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
     private final Gate toServer = new Gate();
@@ -26,7 +26,7 @@ final class SilentProxy implements AutoCloseable {
     private volatile boolean closed;
 
     /** To that port of this machine. */
-    SilentProxy(int target) {
+    public SilentProxy(int target) {
         this.target = target;
         try {
             listener = new ServerSocket();
@@ -37,17 +37,17 @@ final class SilentProxy implements AutoCloseable {
         fork("accept", this::accept);
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
     /** Silent in one direction or in both, until healed. */
-    void silence(boolean towardsServer, boolean fromIt) {
+    public void silence(boolean towardsServer, boolean fromIt) {
         toServer.shut(towardsServer);
         fromServer.shut(fromIt);
     }
 
-    void heal() {
+    public void heal() {
         silence(false, false);
     }
 

@@ -1,6 +1,6 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
-import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Lease;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;

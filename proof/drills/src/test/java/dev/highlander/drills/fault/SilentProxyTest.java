@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

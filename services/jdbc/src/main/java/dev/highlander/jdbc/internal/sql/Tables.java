@@ -1,11 +1,11 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.jdbc.internal.protocol.Reply.TextRow;
 import dev.highlander.jdbc.internal.protocol.Request;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
-import dev.highlander.jdbc.internal.session.TableSql.Sql;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.time.Time;
@@ -45,7 +45,7 @@ public final class Tables {
     }
 
     /** Prepares a connection that was just opened. */
-    Tables(Connection connection, Identity identity, Time time) throws SQLException, RefusedException {
+    public Tables(Connection connection, Identity identity, Time time) throws SQLException, RefusedException {
         this.statements = Statements.on(connection, identity.lease(), identity.schema());
         this.identity = identity;
         this.sql = new TableSql(statements.dialect());
@@ -54,12 +54,12 @@ public final class Tables {
         this.namespace = KeyId.of(identity.namespace());
     }
 
-    Dialect dialect() {
+    public Dialect dialect() {
         return statements.dialect();
     }
 
     /** Returns the most important problem that an operator should fix, although requests succeed. */
-    Optional<Problem> warning() {
+    public Optional<Problem> warning() {
         return others.warning()
                 .or(admission::warning)
                 .or(() -> readable.entrySet().stream()

@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import java.util.Map;
 import java.util.Set;
@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Tracks the nodes of this process that use a database in its memory. If no other process can reach such a database, there are no
  * other nodes, and the first node need not wait.
  */
-final class MemoryDatabases {
+public final class MemoryDatabases {
     /** The incarnations that each node has used, with their URLs. */
     private static final Map<Object, Set<String>> USED = new ConcurrentHashMap<>();
 
@@ -28,7 +28,7 @@ final class MemoryDatabases {
                         .allMatch(used -> !used.startsWith(prefix) || used.equals(prefix + incarnation));
     }
 
-    static void forget(Object node) {
+    public static void forget(Object node) {
         USED.remove(node);
     }
 

@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.session;
+package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.jdbc.internal.protocol.Request;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
