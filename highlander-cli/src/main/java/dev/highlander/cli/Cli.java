@@ -151,7 +151,15 @@ final class Cli {
     int run(String... args) {
         String[] line = args.length > 0 && args[0].equals("help") ? asOption(args) : args;
         format = presumedFormat(List.of(line));
-        return commandsFor(line).execute(line);
+        try {
+            return commandsFor(line).execute(line);
+        } catch (LinkageError e) {
+            tell(
+                    "ERROR",
+                    "A class can't be loaded: " + e + ". If it belongs to a jar in the folder of --drivers, put the"
+                            + " jar's libraries beside it, and use the jar for this version of highlander.");
+            return ExitStatus.INTERNAL;
+        }
     }
 
     /** Prints an error in the log format that {@code args} ask for. */

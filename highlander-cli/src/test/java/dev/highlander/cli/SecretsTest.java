@@ -87,6 +87,17 @@ class SecretsTest {
     }
 
     @Test
+    void the_driver_does_not_log_the_url_of_tables() throws Exception {
+        Wrapper status = Wrapper.start(Map.of("HIGHLANDER_LOCKS", "tables:" + server.url()), "status", "-vv");
+        started.add(status);
+        status.await();
+
+        assertThat(server.url()).contains(password);
+        assertThat(status.err()).anyMatch(line -> line.contains("org.postgresql"));
+        assertThat(status.err()).noneMatch(line -> line.contains(password));
+    }
+
+    @Test
     void the_variable_of_the_option_is_not_handed_on() throws Exception {
         Wrapper run = run(Map.of("HIGHLANDER_POSTGRES", url, "HIGHLANDER_NAMESPACE", "x", "OTHER", "kept"), "-vv");
 

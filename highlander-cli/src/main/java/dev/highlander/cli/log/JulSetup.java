@@ -19,7 +19,9 @@ public final class JulSetup {
             case "INFO" -> "INFO";
             default -> "WARNING";
         };
-        String text = "handlers=org.slf4j.bridge.SLF4JBridgeHandler\n.level=" + level + "\n";
+        String text = "handlers=org.slf4j.bridge.SLF4JBridgeHandler\n.level=" + level + "\n"
+                + "org.postgresql.Driver.level=OFF\n"; // It quotes each JDBC URL, also another driver's, with its
+        // password.
         LogManager.getLogManager()
                 .readConfiguration(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
     }

@@ -10,6 +10,7 @@ import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.internal.provider.PostgresService;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -184,6 +185,9 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     private Path driversFolder() {
+        if (drivers != null && Files.isRegularFile(drivers)) {
+            throw FailedException.usage(settings.shown("drivers") + " names a file. Give the folder that contains it.");
+        }
         return drivers == null ? Drivers.USUAL_FOLDER : drivers;
     }
 
