@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * Tells who holds which key in the tables of a database, without being a node there. Its methods block, and throw {@link
- * UnavailableException} if the tables can't be read.
+ * Reads the holder of each key from the tables of a database, without joining as a node. Its methods block, and throw
+ * {@link UnavailableException} if the tables can't be read.
  *
  * @deprecated {@link dev.highlander.Status#of(dev.highlander.lock.LockSettings)} does this for every lock service
  */
@@ -38,12 +38,12 @@ public final class JdbcDirectory {
         this.tables = new TableDirectory(new UrlConnector(url, new Properties()), schema);
     }
 
-    /** Reads the keys that are held. Waits until each holder has sent a heartbeat, for 1.25 of its leases at most. */
+    /** Reads the keys that are held. Waits until each holder has sent a heartbeat, but at most 1.25 times that holder's lease. */
     public List<Held> read(Namespace namespace) throws InterruptedException {
         return held(tables.of(namespace));
     }
 
-    /** Reads the keys that are held, but waits for half of a lease at most, and then shows a holder as silent. */
+    /** Reads the keys that are held. Waits at most half a lease for a holder's heartbeat, and then shows the holder as silent. */
     public List<Held> glance(Namespace namespace) throws InterruptedException {
         return held(tables.of(namespace)::glance);
     }

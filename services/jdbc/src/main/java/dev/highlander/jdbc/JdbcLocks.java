@@ -34,9 +34,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock service in ordinary tables of a SQL database: zero or one copies, never two. It works through JDBC with MySQL, MariaDB,
- * H2 and Postgres, also through a pooler that works by transaction. It has statements for SQL Server and Oracle too, which are
- * untested.
+ * A lock service in ordinary tables of a SQL database: zero or one copies, never two. It works through JDBC with MySQL,
+ * MariaDB, H2 and Postgres, also through a pooler in transaction mode. It has statements for SQL Server and Oracle too, which
+ * are untested.
  *
  * <pre>{@code
  * try (JdbcLocks locks = JdbcLocks.connect(dataSource);
@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The guarantee rests on three conditions. One primary at a time confirms commits. Clock rates are within 10 % of each other.
- * A child whose key is lost is down within 0.3 of the lease, or else its JVM halts.
+ * <p>The guarantee rests on three conditions. One primary at a time confirms commits. Clock rates are within 10 % of each
+ * other. A child whose key is lost stops within 0.3 of the lease, or else its JVM halts.
  */
 public final class JdbcLocks implements Locks {
     private final Node node;
@@ -139,7 +139,7 @@ public final class JdbcLocks implements Locks {
         return Optional.of(session.notes);
     }
 
-    /** Each reading makes a second connection for a moment, and waits for a heartbeat of each holder. */
+    /** Each read briefly opens a second connection, and waits for a heartbeat from each holder. */
     @Override
     public Optional<KeyDirectory> keyDirectory() {
         return Optional.of(directory.of(namespace));
@@ -162,7 +162,7 @@ public final class JdbcLocks implements Locks {
     /**
      * {@inheritDoc}
      *
-     * <p>Waits until this node has left the table, but no longer than a lease: the others then find out by themselves.
+     * <p>Waits until this node has left the table, but no longer than a lease: other nodes then treat this one as gone anyway.
      */
     @Override
     public void close() {
@@ -190,8 +190,9 @@ public final class JdbcLocks implements Locks {
         private Builder() {}
 
         /**
-         * Uses the application's data source. This node needs one connection for itself. With HikariCP and Tomcat's pool it
-         * connects beside the pool, unless the pool sets a schema. Otherwise it takes one connection and keeps it.
+         * Uses the application's data source. This node needs one connection for itself. With HikariCP and Tomcat's pool, the
+         * node connects outside the pool, unless the pool does more than log in, such as setting a schema. Otherwise the node
+         * takes one connection from the data source and keeps it.
          */
         public Builder dataSource(DataSource source) {
             dataSource = Objects.requireNonNull(source, "dataSource");
@@ -217,8 +218,8 @@ public final class JdbcLocks implements Locks {
         }
 
         /**
-         * Names the schema of the tables, so that nodes with different users find the same ones. By default the connection
-         * decides, and a node refuses to create tables if another schema has them.
+         * Names the schema of the tables, so that nodes with different users find the same tables. By default, a node uses its
+         * connection's schema, and refuses to create tables if another schema has them.
          *
          * @throws IllegalArgumentException if the name is blank
          */

@@ -2,7 +2,7 @@ package dev.highlander.jdbc;
 
 import dev.highlander.lock.LocksUnavailableException;
 
-/** A database can't be asked. The message says why, and what to do. */
+/** The database can't be queried. The message says why, and what to do. */
 public final class UnavailableException extends LocksUnavailableException {
     private static final long serialVersionUID = 1;
 

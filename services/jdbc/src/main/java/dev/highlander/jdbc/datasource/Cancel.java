@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Asks a server to stop the work of a connection. This may block, because drivers open another connection for it. */
 final class Cancel {
     /**
-     * The cancel of the Postgres driver, which also reaches a commit, a fetch and a {@code COPY}. That driver's {@code
-     * Statement.cancel} would keep the statement's thread until the server has answered the cancel, even after an abort.
+     * The Postgres driver's own cancel method, which also cancels a commit, a fetch and a {@code COPY}. That driver's
+     * {@code Statement.cancel} would block the statement's thread until the server has answered the cancel, even after an
+     * abort.
      */
     private static final @Nullable Method CANCEL_QUERY = find();
 

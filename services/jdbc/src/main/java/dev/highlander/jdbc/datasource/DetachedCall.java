@@ -46,7 +46,7 @@ final class DetachedCall<T> implements Runnable {
     }
 
     /**
-     * Returns the result of {@code work}. An interrupt of the current thread is passed on to it.
+     * Returns the result of {@code work}. An interrupt of the current thread is passed on to the worker thread.
      *
      * @param giveUp returns the exception with which the wait ends, or null to go on waiting
      * @param late gets a result that comes after the wait has ended
@@ -107,7 +107,7 @@ final class DetachedCall<T> implements Runnable {
     @Override
     public void run() {
         Thread thread = Thread.currentThread();
-        thread.setName(caller.getName()); // logs and reports of leaked connections name it
+        thread.setName(caller.getName()); // logs and leak reports should name the caller
         thread.setContextClassLoader(caller.getContextClassLoader()); // the first call may load the driver
         begin(thread);
         try {

@@ -18,8 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for a {@link TermConnection}, or for one of its statements, result sets or metadata. Calls that may wait for the server go
- * through that connection. Calls for a single row or parameter go straight to the driver, because there are millions of them.
+ * A proxy for a {@link TermConnection}, or for one of its statements, result sets or metadata. Calls that may wait for the
+ * server go through that connection. Calls for a single row or parameter go straight to the driver, because there are millions
+ * of them.
  */
 final class JdbcProxy implements InvocationHandler {
     private static final Set<Class<?>> WRAPPED = Set.of(
@@ -28,7 +29,9 @@ final class JdbcProxy implements InvocationHandler {
     private static final Set<String> LOCAL =
             Set.of("isClosed", "unwrap", "isWrapperFor", "toString", "addBatch", "wasNull", "findColumn");
 
-    /** Applications cast statements to the interfaces of their driver. */
+    /**
+     * All public interfaces of a class. A proxy needs them, because applications cast statements to their driver's interfaces.
+     */
     private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
         @Override
         protected Class<?>[] computeValue(Class<?> type) {
@@ -59,7 +62,7 @@ final class JdbcProxy implements InvocationHandler {
         return (Connection) new JdbcProxy(owner, target, null).as(JdbcProxy.class.getClassLoader(), Connection.class);
     }
 
-    /** Empty unless {@code connection} is such a proxy, and still tied to a term. */
+    /** Returns the owner of {@code connection}, if the connection is such a proxy and is still tied to a term. */
     static Optional<TermConnection> owner(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
                         && Proxy.getInvocationHandler(connection) instanceof JdbcProxy handler
@@ -105,7 +108,7 @@ final class JdbcProxy implements InvocationHandler {
         return result == null ? null : wrap(self, method.getReturnType(), result);
     }
 
-    /** Each call of {@code getResultSet()} makes a new proxy of the same result set. */
+    /** Compares the targets, because each call of {@code getResultSet()} makes a new proxy of the same result set. */
     private boolean standsForTheSame(@Nullable Object other) {
         return other != null
                 && Proxy.isProxyClass(other.getClass())
@@ -171,7 +174,7 @@ final class JdbcProxy implements InvocationHandler {
         JdbcProxy handler = new JdbcProxy(owner, result, self);
         try {
             return handler.as(result.getClass().getClassLoader(), INTERFACES.get(result.getClass()));
-        } catch (IllegalArgumentException e) { // an interface is sealed, or two can't share a proxy
+        } catch (IllegalArgumentException e) { // an interface is sealed, or two interfaces conflict
             return handler.as(JdbcProxy.class.getClassLoader(), type);
         }
     }

@@ -24,28 +24,31 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that is <em>cut</em> when its term is over, unless it was closed before. A cut has these steps, and none waits
- * long for the one before it:
+ * A connection that is <em>cut</em> when its term ends, unless it was closed before. A cut has these steps, and no step waits
+ * long for the previous one:
  *
  * <ol>
  *   <li>Further calls are refused.
- *   <li>The statement is cancelled, because a server goes on with it when only the socket is closed.
+ *   <li>The statement is cancelled, because closing the socket alone does not stop it on the server.
  *   <li>The connection is aborted.
  *   <li>The child stops waiting for a {@link DetachedCall} that has survived these steps.
  * </ol>
  */
 final class TermConnection {
-    /** Users configure this logger by the name that it was released with. */
+    /** This logger keeps the name of earlier releases, because users have configured that name. */
     static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
 
     static final String ADVICE =
             "The child can't end while it waits there, so use TermDataSource.ofPool(dataSource) unless"
                     + " the connections are bound to a thread.";
 
-    /** How often the term is checked. No stop hook runs when a child ends by itself, or loses its key during an orderly stop. */
+    /**
+     * How often the term is polled. Polling is needed because no stop hook runs when a child ends by itself, or loses its key
+     * during an orderly stop.
+     */
     private static final long LOOK_MILLIS = 50;
 
-    /** How long a cancel may take at most. It gets a tenth of the time for which the key was still certain. */
+    /** The longest wait for a cancel. Below this limit, the wait is a tenth of the time for which the key is still certain. */
     private static final long LONGEST_CANCEL_MILLIS = 1_000;
 
     /** The least time that a cancel gets before the abort, because drivers refuse to cancel on an aborted connection. */
@@ -141,7 +144,7 @@ final class TermConnection {
         return state != State.UNTIED;
     }
 
-    /** From now on, the end of the term leaves the connection alone. */
+    /** Detaches the connection from the term, so that the end of the term no longer cuts it. */
     synchronized void untie() {
         state = State.UNTIED;
         watches.forEach(Subscription::close);
@@ -201,7 +204,7 @@ final class TermConnection {
         try {
             connection.createStatement().close();
         } catch (SQLException | RuntimeException expected) {
-            // This failure tells HikariCP of the abort. Without it, the next user would get the dead connection.
+            // This failure makes HikariCP evict the aborted connection. Otherwise the next user would get it.
         }
         closeQuietly(connection);
     }
@@ -233,7 +236,7 @@ final class TermConnection {
         try {
             return detached ? DetachedCall.run(work, this::giveUp, late -> {}) : work.run();
         } catch (SQLException e) {
-            // A driver reports the cancel as a passing error, which invites a retry.
+            // A driver reports the cancel as a transient error, which invites a retry.
             throw isCut() && !(e instanceof Ended) ? ended(e) : e;
         }
     }
@@ -267,7 +270,7 @@ final class TermConnection {
         } else {
             certainUntilMillis = System.currentTimeMillis() + remaining.toMillis();
         }
-        // A kill cuts only if a call is in progress. The child may still clean up, because it has its key.
+        // A kill cuts only if a call is in progress. The child still has its key, so it may clean up.
         if (term.isKilled() && !killSeen.getAndSet(true) && !calls.isEmpty()) {
             cut();
         }
@@ -303,12 +306,12 @@ final class TermConnection {
         }
     }
 
-    /** Repeats the cancel while a call goes on, because a server ignores one that arrives before its statement. */
+    /** Repeats the cancel while a call is in progress, because a server ignores a cancel that arrives before the statement. */
     private void cancel() {
         try {
             do {
                 if (connection.isClosed()) {
-                    break; // it has returned to its pool by another way, and may be another user's
+                    break; // the connection is back in its pool by another route, and may have a new user
                 }
                 Cancel.send(
                         connection,

@@ -19,9 +19,9 @@ import javax.sql.DataSource;
 /**
  * A data source whose connections end with the term of the singleton that uses them.
  *
- * <p>A thread that waits for a database ignores interrupts. If the database freezes, a singleton's key is lost, its child can't
- * end, and the JVM is halted before another node starts one. This wrapper cancels the statement and aborts the connection as soon
- * as the term is over, so the child gets an exception and ends. The child gets no new connection.
+ * <p>A thread that waits for a database ignores interrupts. If the database freezes, a singleton loses its key but its child
+ * can't end. The JVM is then halted before another node starts a copy. This wrapper cancels the statement and aborts the
+ * connection as soon as the term ends, so the child gets an exception and ends. The child gets no new connection.
  *
  * <pre>{@code
  * DataSource database = TermDataSource.of(pool);
@@ -32,7 +32,7 @@ import javax.sql.DataSource;
  * {@code socketTimeout}.
  */
 public final class TermDataSource implements DataSource {
-    /** Agroal is missing, because under JTA it binds a connection to the transaction of a thread. */
+    /** Agroal is left out, because under JTA it binds a connection to the transaction of a thread. */
     private static final Set<String> KNOWN = Set.of(
             "com.zaxxer.hikari.HikariDataSource",
             "org.apache.tomcat.jdbc.pool.DataSource",
@@ -40,7 +40,7 @@ public final class TermDataSource implements DataSource {
             "com.mchange.v2.c3p0.ComboPooledDataSource",
             "org.postgresql.ds.PGSimpleDataSource");
 
-    /** The connections that inner data sources have tied while this thread asks an outer one. */
+    /** The connections that inner data sources have tied to a term while this thread takes a connection from an outer one. */
     private static final ThreadLocal<List<TermConnection>> INNER = new ThreadLocal<>();
 
     private final DataSource source;
@@ -52,8 +52,9 @@ public final class TermDataSource implements DataSource {
     }
 
     /**
-     * Takes connections from {@code source}, which stays yours to close. For a {@linkplain #isKnownPool known pool}, this is {@link
-     * #ofPool}. Any other source is called on the child's thread, so the child ends only if the abort ends its call.
+     * Takes connections from {@code source}, which you must still close yourself. For a {@linkplain #isKnownPool known pool},
+     * this is {@link #ofPool}. Any other source is called on the child's thread, so the child ends only if the abort ends its
+     * call.
      */
     public static DataSource of(DataSource source) {
         Objects.requireNonNull(source, "source");
@@ -62,15 +63,15 @@ public final class TermDataSource implements DataSource {
 
     /**
      * Like {@link #of}, for a source whose connections are not bound to a thread, which rules out JTA. Calls that may wait for
-     * the database are made on another thread. So a child stops waiting when its term is over, whatever pool and driver do.
+     * the database are made on another thread. So a child stops waiting when its term ends, whatever pool and driver do.
      */
     public static DataSource ofPool(DataSource pool) {
         return new TermDataSource(Objects.requireNonNull(pool, "pool"), true);
     }
 
     /**
-     * Whether {@link #of} treats a data source of this class as {@link #ofPool} does. It does so for HikariCP, Tomcat's pool, DBCP,
-     * c3p0 and {@code PGSimpleDataSource}. It does not for their subclasses, which may choose a connection by the current thread.
+     * Whether {@link #of} treats a data source of this class as {@link #ofPool} does. True for HikariCP, Tomcat's pool, DBCP,
+     * c3p0 and {@code PGSimpleDataSource}. False for their subclasses, which may choose a connection by the current thread.
      */
     public static boolean isKnownPool(Class<?> type) {
         return KNOWN.contains(type.getName());
@@ -80,7 +81,7 @@ public final class TermDataSource implements DataSource {
      * Ties a connection to the term of the current thread, for frameworks that can't replace a data source by another one.
      * Returns {@code connection} itself on a thread that belongs to no singleton. Calls stay on their caller's thread.
      *
-     * @throws SQLException if the term is over; the connection is closed then
+     * @throws SQLException if the term has ended; the connection is then closed
      */
     public static Connection tie(Connection connection) throws SQLException {
         Optional<Term> term = Term.current();
@@ -134,8 +135,8 @@ public final class TermDataSource implements DataSource {
     }
 
     /**
-     * Takes a connection on the caller's thread. The source may open connections through another {@code TermDataSource}. Only the
-     * connection that it returns stays tied, because a pool keeps the others for all threads.
+     * Takes a connection on the caller's thread. The source may open connections through another {@code TermDataSource}. Only
+     * the returned connection stays tied, because a pool shares the other connections among all threads.
      */
     private Connection takeHere(Work<Connection> request, Term term) throws SQLException {
         List<TermConnection> outer = INNER.get();

@@ -11,9 +11,9 @@ import javax.sql.DataSource;
 /**
  * Opens connections to the database of a data source.
  *
- * <p>An exhausted pool must not cost a node its keys, so a connection is made beside the pool where that is safe. It is safe only if
- * the pool does nothing but log in: otherwise Highlander might look for its tables in another schema. Any other data source gives a
- * connection, which is kept.
+ * <p>An exhausted pool must not cost a node its keys, so a connection is made outside the pool where that is safe. That is safe
+ * only if the pool does nothing but log in: otherwise Highlander might look for its tables in another schema. From any other
+ * data source, the node takes one connection and keeps it.
  */
 public final class DataSourceConnector implements Connector {
     /** A kind of pool, and the getters of all settings that only the pool itself can apply. */
@@ -61,7 +61,7 @@ public final class DataSourceConnector implements Connector {
                 }
             }
         } catch (RuntimeException | LinkageError e) {
-            // The pool does not tell its settings.
+            // The pool does not expose its settings.
         }
         return Optional.empty();
     }

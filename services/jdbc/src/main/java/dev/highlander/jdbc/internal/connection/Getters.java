@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 enum Getters {
     /** For a log-in, which must not rest on a guess: only public API counts, and a getter that fails is an error. */
     STRICT,
-    /** For a mere look: the getters of a hidden class count too, and a getter that fails is skipped. */
+    /** For identifying the database: the getters of a non-public class count too, and a getter that fails is skipped. */
     LENIENT;
 
     /** Returns the first value of these getters that is {@code wanted}. */

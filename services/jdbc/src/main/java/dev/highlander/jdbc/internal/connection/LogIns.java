@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the connections of one node. A log-in may take longer than any request: a driver first waits for each silent host of
- * its URL. So a log-in goes on when its request is given up, and its result serves a later request.
+ * Opens the connections of one node. A log-in may take longer than any request: a driver first waits for each unresponsive host
+ * of its URL. So a log-in continues when its request is given up, and the connection serves a later request.
  */
 public final class LogIns {
     private final Time time;
@@ -27,7 +27,8 @@ public final class LogIns {
     }
 
     /**
-     * Returns a spare connection, or begins a new log-in, because earlier ones may hang for ever. Cancel the result to give up.
+     * Returns a spare connection, or begins a new log-in. It does not wait for earlier log-ins, which may hang for ever. Cancel
+     * the result to give up.
      */
     public synchronized CompletableFuture<Connection> next() {
         latest = new CompletableFuture<>();
@@ -81,7 +82,9 @@ public final class LogIns {
         var unused = time.fork("highlander-jdbc-abort " + node, () -> close(open, true));
     }
 
-    /** Aborts a used connection first. Otherwise its pool would not notice that it is broken or has other settings. */
+    /**
+     * Aborts a used connection first. Otherwise its pool would not notice that the connection is broken or has other settings.
+     */
     public static void close(Connection open, boolean used) {
         try (open) {
             if (used) {

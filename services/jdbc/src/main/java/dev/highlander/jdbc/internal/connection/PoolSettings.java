@@ -60,7 +60,7 @@ public record PoolSettings(
     /**
      * Reads {@code source}, or the data source that it wraps. Returns nothing if neither has a URL.
      *
-     * @param drivers classes of a driver's data sources, for which a wrapper is asked before the pools
+     * @param drivers a driver's data source classes. Unwrapping tries these before the classes of pools
      * @throws IllegalArgumentException if a getter fails
      */
     public static Optional<PoolSettings> of(DataSource source, Class<?>... drivers) {
@@ -102,7 +102,7 @@ public record PoolSettings(
         }
         Object settings = settings(source, STRICT);
         Properties properties = new Properties();
-        if (unstartedType(settings, STRICT) == null) { // otherwise they are set on the inner data source
+        if (unstartedType(settings, STRICT) == null) { // otherwise the properties are set on the inner data source
             Object shown = STRICT.first(settings, PROPERTIES, any -> true);
             copy(shown == null ? hiddenProperties(settings) : shown, properties);
         }
@@ -230,7 +230,7 @@ public record PoolSettings(
                     ? Optional.of(inner)
                     : Optional.empty();
         } catch (SQLException | RuntimeException | LinkageError e) {
-            return Optional.empty(); // the wrapper does not tell
+            return Optional.empty(); // the wrapper does not support unwrapping
         }
     }
 
@@ -254,7 +254,7 @@ public record PoolSettings(
         return "settings of a " + source.getClass().getName();
     }
 
-    /** Only users of advisory locks see this error. The tables take a connection from such a data source instead. */
+    /** Only users of advisory locks see this error. A node on tables takes a connection from such a data source instead. */
     public static IllegalArgumentException unreadable(Object source, String why, @Nullable Throwable cause) {
         return new IllegalArgumentException(
                 "The settings of the data source, a " + source.getClass().getName() + ", can't be read: " + why

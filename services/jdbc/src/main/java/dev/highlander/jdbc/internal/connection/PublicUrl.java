@@ -10,12 +10,13 @@ import java.util.stream.Collectors;
 public final class PublicUrl {
     private static final Pattern DRIVER = Pattern.compile("jdbc:([\\w+-]+:)*(//)?");
     /**
-     * The start of the parameters. If an {@code @} comes before the next {@code =}, the character belongs to a password instead.
+     * The start of the parameters. If an {@code @} comes before the next {@code =}, the {@code ?} or {@code ;} belongs to a
+     * password instead.
      */
     private static final Pattern PARAMETERS = Pattern.compile("[?;](?![^=]*@)");
     /** The start of the parameters for drivers that only know {@code ?}. A {@code ;} belongs to a password there, or is a mistake. */
     private static final Pattern QUERY = Pattern.compile("\\?(?![^=]*@)|;(?i:user|password|pwd)=");
-    /** A password in a place where some drivers take it for a port or a database, and so quote it. */
+    /** A password in a place where some drivers mistake it for a port or a database, and so quote it in error messages. */
     private static final Pattern MISPLACED =
             Pattern.compile("(?i)(?://[^/@?:]*:(?!\\d+[/;,])(?=[^?]*@))([^@]*)|;(?:password|pwd)=([^;]*)");
     /** A host as {@code (host=db)(port=3306)}, which MySQL and Oracle accept, or as MySQL's {@code (host=db,port=3306)}. */

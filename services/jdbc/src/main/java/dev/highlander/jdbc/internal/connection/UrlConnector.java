@@ -14,12 +14,12 @@ public final class UrlConnector implements Connector {
         this.url = url;
         this.properties = (Properties) properties.clone();
         if (url.startsWith("jdbc:postgresql:")) {
-            // One message for each statement: a cut between Execute and Sync would keep the row locks.
+            // One message for each statement: a network cut between Execute and Sync would leave rows locked.
             setDefault("preferQueryMode", "simple");
-            // A pooler that works by transaction does not know what was prepared in an earlier one.
+            // A pooler in transaction mode does not know statements that an earlier transaction prepared.
             setDefault("prepareThreshold", "0");
         } else if (url.startsWith("jdbc:mysql:")) {
-            // A return to the first host of the URL blocks a heartbeat for as long as that host is silent.
+            // Falling back to the URL's first host blocks a heartbeat for as long as that host does not answer.
             setDefault("secondsBeforeRetrySource", "0");
             setDefault("queriesBeforeRetrySource", "0");
         } else if (url.startsWith("jdbc:sqlserver:")) {

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** An order of {@link TableProtocol} to its runner. */
 public sealed interface Action {
-    /** Sends a request, and opens a connection if there is none. {@link Event.Replied} brings back the number. */
+    /** Sends a request, and opens a connection if there is none. The matching {@link Event.Replied} has the same number. */
     record Send(long number, Request request) implements Action {}
 
     /** Closes the connection, because no reply came within {@code limit} nanoseconds. */
@@ -30,7 +30,7 @@ public sealed interface Action {
     /** The first heartbeat of a run reached another server than the {@link Request.Look} before it. */
     record Stray() implements Action {}
 
-    /** Answers a question of this node. The reply is {@link Reply.None} if the database can't be asked at the moment. */
+    /** Answers a question of this node. The reply is {@link Reply.None} if the database is unavailable at the moment. */
     record Answer(long question, Reply reply) implements Action {}
 
     /** Passes a text that has arrived to the listeners. */

@@ -44,7 +44,7 @@ public final class Beats {
         return !seen.isEmpty();
     }
 
-    /** Returns a run whose beat has stood still for too long, or null. */
+    /** Returns a run whose beat has not changed for too long, or null. */
     @Nullable
     NodeRow dead(long now) {
         return seen.values().stream()
@@ -54,13 +54,13 @@ public final class Beats {
                 .orElse(null);
     }
 
-    /** Whether a run has a row, and its beat has not stood still for too long. */
+    /** Whether a run has a row, and its beat has changed recently enough. */
     public boolean isAlive(String run, long now) {
         Seen each = seen.get(run);
         return each != null && now < deadAt(each);
     }
 
-    /** Lets {@link #dead} find other runs first, since the row of this one could not be deleted. */
+    /** Lets {@link #dead} find other runs first, since this run's row could not be deleted. */
     void putLast(String run) {
         Seen each = seen.remove(run);
         if (each != null) {
@@ -72,7 +72,7 @@ public final class Beats {
         seen.remove(run);
     }
 
-    /** Returns the time at which {@link #dead} finds the next run, if that run's beat stands still. */
+    /** Returns the time at which {@link #dead} finds the next run, unless that run's beat changes. */
     long nextDeadAt(long now) {
         return seen.values().stream()
                 .mapToLong(this::deadAt)

@@ -12,7 +12,7 @@ final class Contest {
 
     @Nullable
     Tenure held;
-    /** This node does not take the key before this time, so that other nodes get a turn after its release. */
+    /** This node does not take the key before this time, so that other nodes get a turn after this node has released the key. */
     long leftUntil;
 
     /** A key of this node, from the reply to its take to its release. */

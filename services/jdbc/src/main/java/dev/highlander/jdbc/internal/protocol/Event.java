@@ -7,7 +7,7 @@ public sealed interface Event {
 
     record Withdraw(long claim) implements Event {}
 
-    /** The child is down, or was never started. */
+    /** The child has stopped, or was never started. */
     record Release(long hold) implements Event {}
 
     /** A caller on this node has a question that is not part of the protocol. */

@@ -12,10 +12,10 @@ import java.util.Optional;
 public final class JdbcBounds {
     private JdbcBounds() {}
 
-    /** {@code longestLease} is the longest one that the tables allow, in nanoseconds. */
+    /** {@code longestLease} is the longest lease that the tables allow, in nanoseconds. */
     public static Guarantee guarantee(TableRules rules, long longestLease) {
         long lease = rules.lease().nanos();
-        // The last beat is read within one poll, and then stands still until it is dead.
+        // Other nodes read the last beat within one poll. They then wait until the run counts as dead.
         long silent = rules.poll() + rules.deadAfter(lease);
         Map<Mishap, Duration> takeover = new EnumMap<>(Mishap.class);
         takeover.put(Mishap.CLEAN_STOP, Duration.ofNanos(rules.poll()));

@@ -31,10 +31,10 @@ public sealed interface Reply {
 
     record Held(Optional<Holder> holder) implements Reply {}
 
-    /** The database has undone the request, because of a deadlock for instance. It can be sent again. */
+    /** The database has rolled back the request, because of a deadlock for instance. It can be sent again. */
     record Undone() implements Reply {}
 
-    /** The database refuses the request, or a lock blocks it. A quick second attempt would fare the same. */
+    /** The database refuses the request, or a lock blocks it. An immediate retry would fail too. */
     record Refused() implements Reply {}
 
     /** The outcome is unknown. The connection is closed, and the request may still be executed. */

@@ -19,7 +19,8 @@ public sealed interface Request {
     record Enter(String run) implements Request {}
 
     /**
-     * Confirms that the run has its row, on the server where it began, and tells others how often it has released keys.
+     * Confirms that the run has its row, on the server where it began. Also writes how often the run has released keys, for
+     * other nodes to read.
      *
      * @param lowestBeat a row with a lower beat comes from an older copy of the table (rule 10)
      */
@@ -28,22 +29,25 @@ public sealed interface Request {
     /** Reads the rows of all runs. */
     record Poll() implements Request {}
 
-    /** Deletes the row of a run whose beat still stands where it was seen. */
+    /** Deletes the row of a run whose beat has not changed since it was read. */
     record Fence(String run, long beat) implements Request {}
 
     /** Deletes the row of a run of this node. */
     record Leave(String run) implements Request {}
 
-    /** Creates the rows of keys that have none, and reads which of these keys have no living holder. Maps ids to names. */
+    /**
+     * Creates the rows of keys that have none, and reads which of these keys have no living holder. {@code keys} maps ids to
+     * names.
+     */
     record Find(Map<String, String> keys) implements Batch {}
 
     /** Takes keys, each only if its token is still the one that was read. The other values are those of a {@link Beat}. */
     record Take(String run, String incarnation, long lowestBeat, Map<String, Tokens> keys) implements Batch {}
 
-    /** The token that was read, and the one that the taker's term will have. */
+    /** The token that was read, and the token of the new term. */
     record Tokens(long seen, long next) {}
 
-    /** Gives keys back by the tokens of their terms. */
+    /** Releases keys, each only if it still has the token of the released term. */
     record Release(String run, Map<String, Long> keys) implements Batch {}
 
     /** Counts the keys of a run, and checks that this user may still take keys. */
@@ -52,7 +56,7 @@ public sealed interface Request {
     /** Reads the keys of a run, with their tokens. */
     record ReadOwn(String run) implements Request {}
 
-    /** Notes that a node has waited long enough in this incarnation of the server. */
+    /** Records that a node has completed the first wait in this incarnation of the server. */
     record Settle(String incarnation) implements Request {}
 
     /** Adds texts for other nodes, by their numbers. */

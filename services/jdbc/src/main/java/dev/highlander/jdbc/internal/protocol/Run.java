@@ -15,7 +15,7 @@ final class Run {
     long lowestBeat;
     /** The time from which this run may take keys. It is unknown before the first confirmed heartbeat. */
     long takesFrom = Long.MAX_VALUE;
-    /** Whether this run must still record the end of its first wait, which spares other nodes theirs. */
+    /** Whether this run must still record the end of its first wait, so that other nodes can skip their own wait. */
     boolean settles;
     /** The number of holds that are not released yet. */
     int holds;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * server nor starves the others. Has no threads, no I/O and no clock.
  */
 final class Setbacks {
-    /** One failure may be a broken connection, which the next attempt replaces. */
+    /** A single failure does not count, because its cause may be a broken connection that the next attempt replaces. */
     private static final int FAILURES_THAT_HINDER = 2;
 
     private final TableRules rules;

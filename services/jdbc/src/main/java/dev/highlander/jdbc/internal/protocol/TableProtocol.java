@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Decides about all the keys of one node: events and the time go in, actions come out. It has no threads, no I/O and no
  * clock.
  *
- * <p>A node has one row, its <em>run</em>, and confirms it by heartbeats. All its keys name that row as their holder. If a
- * beat stands still for too long, any other node deletes the row, and all the keys are free. One request is under way at a
- * time. {@link TableRules} has the rules that safety rests on.
+ * <p>A node has one row, its <em>run</em>, and confirms it by heartbeats. All its keys name that row as their holder. Each
+ * heartbeat increments a counter in the row, the <em>beat</em>. If the beat does not change for too long, any other node
+ * deletes the row, which frees all of its keys. One request is under way at a time. {@link TableRules} has the rules that
+ * safety rests on.
  */
 public final class TableProtocol {
     private static final long NEVER = Long.MAX_VALUE;
@@ -51,9 +52,12 @@ public final class TableProtocol {
     private final SortedMap<String, Long> givenUp = new TreeMap<>();
 
     private @Nullable Run run;
-    /** Runs that are over, while their rows may still be there. */
+    /** Runs that have ended, but whose rows may still exist. */
     private final List<Run> over = new ArrayList<>();
-    /** The incarnation that has lost rows of this node. It is cleared when a run has completed a first wait (rule 10). */
+    /**
+     * The server incarnation that has lost rows of this node. The field is cleared when a run has completed a first wait (rule
+     * 10).
+     */
     private @Nullable String doubted;
 
     private @Nullable Flight flight;
@@ -142,7 +146,7 @@ public final class TableProtocol {
         return Math.min(leaseEnds, flight != null ? flight.limit : pausedUntil > now.at() ? pausedUntil : nextDueAt());
     }
 
-    /** A request that is due already and was not sent waits for the end of its setback. */
+    /** Ignores times that have passed: an overdue request is delayed by a setback, and waits for its retry time. */
     private long nextDueAt() {
         LongStream.Builder times = LongStream.builder().add(setbacks.nextRetryAt(now.at()));
         if (run != null) {
@@ -157,7 +161,7 @@ public final class TableProtocol {
         return times.build().filter(at -> at > now.at()).min().orElse(NEVER);
     }
 
-    /** Whether keys that come free are taken. */
+    /** Whether this node can take keys as they become free. */
     public boolean isReady() {
         return run != null && run.trust != null && isSettled() && !setbacks.hinder();
     }
@@ -248,7 +252,7 @@ public final class TableProtocol {
         }
     }
 
-    /** Ends a run. Its row stays until its children are down, and a new run begins meanwhile. */
+    /** Ends a run. Its row stays until its children have stopped, and a new run begins meanwhile. */
     private void end(Run ended, Loss why) {
         run = null;
         over.add(ended);
@@ -388,7 +392,7 @@ public final class TableProtocol {
         return names.isEmpty() ? null : new Request.Find(names);
     }
 
-    /** A key whose release is not confirmed is left out: that release could still hit the new term. */
+    /** Leaves out a key whose release is not confirmed, because a late release could free the key in its new term. */
     private @Nullable Request nextTake(Run present) {
         SortedMap<String, Long> due = new TreeMap<>(free);
         due.keySet().removeIf(key -> now.at() < contest(key).leftUntil || givenUp.containsKey(key));
@@ -509,7 +513,7 @@ public final class TableProtocol {
         } else if (request instanceof Request.Question question && isUnknown) {
             answer(question.number(), new Reply.None());
         } else if (request instanceof Request.Recall && !(reply instanceof Reply.Refused)) {
-            recallsLeft--; // a lock on the table does not count: it passes, and may hide a paused key
+            recallsLeft--; // a table lock does not count: it is temporary, and may hide a paused key
         } else if (request instanceof Request.Say) {
             mailbox.failed();
         }
@@ -539,7 +543,7 @@ public final class TableProtocol {
     private void beaten(Run present, Request.Beat beat, long rows, Moment sent) {
         if (!rules.isConfirmed(rows)) {
             if (present.trust == null) {
-                pausedUntil = now.at() + rules.poll(); // the next run may fare the same
+                pausedUntil = now.at() + rules.poll(); // the next run may fail in the same way
                 actions.add(new Action.Stray());
             }
             endForLostRows(present);

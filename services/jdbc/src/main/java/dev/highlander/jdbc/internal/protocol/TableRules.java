@@ -29,7 +29,7 @@ public class TableRules {
         return false;
     }
 
-    /** Rule 2: the lease begins when the heartbeat was sent. Nobody knows when the server executed it. */
+    /** Rule 2: the lease begins when the heartbeat was sent. The node can't know when the server executed it. */
     Moment trustedFrom(Moment sent, Moment received) {
         return sent;
     }
@@ -39,7 +39,7 @@ public class TableRules {
         return rows == 1;
     }
 
-    /** Rule 3: a node deletes the row of a run once all the children of that run are down. */
+    /** Rule 3: a node deletes the row of a run once all the children of that run have stopped. */
     boolean mayLeave(int holds) {
         return holds == 0;
     }
@@ -49,7 +49,7 @@ public class TableRules {
         return Math.max(seen + 1, clockMillis);
     }
 
-    /** Rule 6: only a run whose beat stands still may be dead. */
+    /** Rule 6: only a run whose beat has not changed may be dead. */
     boolean standsStill(long before, long beat) {
         return before == beat;
     }
@@ -60,8 +60,8 @@ public class TableRules {
     }
 
     /**
-     * Rule 6: how long a beat has to stand still, by the lease of the run that it belongs to. 1.25 leases are enough for
-     * clock rates within 10 %.
+     * Rule 6: how long a run's beat must stay unchanged before the run counts as dead, given that run's lease. 1.25 leases are
+     * enough for clock rates within 10 %.
      */
     public long deadAfter(long itsLease) {
         return itsLease / 4 * 5;
@@ -80,7 +80,10 @@ public class TableRules {
         return deadAfter(server.longestLease());
     }
 
-    /** Rule 10: a node whose rows have vanished or gone back waits in full, whatever the table says about earlier waits. */
+    /**
+     * Rule 10: a node whose rows have vanished or reverted to older values waits the full first wait, whatever the table says
+     * about earlier waits.
+     */
     boolean waitsAfterLostRows() {
         return true;
     }

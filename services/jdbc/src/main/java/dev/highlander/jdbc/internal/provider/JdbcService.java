@@ -38,7 +38,7 @@ final class JdbcService implements LockService {
     /** The lease of a visitor is short, because the tables may refuse a longer one. */
     private static final Lease VISIT = Lease.of(Duration.ofSeconds(2));
 
-    /** Enough for a connection, and for two nodes that look for messages once a second. */
+    /** Long enough to connect, and for a request and its answer. Each side polls for messages once a second. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Namespace namespace;

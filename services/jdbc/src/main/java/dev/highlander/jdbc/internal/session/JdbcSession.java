@@ -43,8 +43,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link TableProtocol}. The work thread brings it events and carries out its actions. A second thread calls claimants and
- * listeners, and each connection has a thread too.
+ * Runs a {@link TableProtocol}. The work thread delivers its events and carries out its actions. A second thread calls
+ * claimants and listeners, and each connection has a thread too.
  */
 public final class JdbcSession {
     private static final System.Logger LOG = System.getLogger("dev.highlander.jdbc");
@@ -74,7 +74,7 @@ public final class JdbcSession {
     private @Nullable Trust trust;
 
     private String run = "";
-    /** The longest lease that the tables allow, in nanoseconds; this node's own until they are read. */
+    /** The longest lease that the tables allow, in nanoseconds; this node's own lease until the tables are read. */
     private volatile long longestLease;
 
     private @Nullable Problem firstWait;
@@ -218,7 +218,7 @@ public final class JdbcSession {
         }
     }
 
-    /** Notes the problems in a result, and returns the reply for the protocol. */
+    /** Records the problems in a result, and returns the reply for the protocol. */
     private Reply read(TableLink.Result result) {
         if (result instanceof TableLink.Failed failed) {
             trouble(failed.problem());

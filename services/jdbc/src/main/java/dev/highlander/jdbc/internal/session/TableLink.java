@@ -22,8 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection and the thread that talks on it. Any error except a lock timeout ends both, and the session then opens a new
- * link.
+ * One connection and the thread that uses it. Any error except a lock timeout ends both, and the session then opens a new link.
  */
 final class TableLink {
     private final Time time;

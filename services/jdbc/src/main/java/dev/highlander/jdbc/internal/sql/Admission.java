@@ -47,9 +47,9 @@ final class Admission {
     }
 
     /**
-     * Sets READ COMMITTED on MySQL, whose default level locks rows that a take only reads. A server that logs statements must
-     * keep its default, which is just as safe. Other databases have the right default, and behind a pooler the next client would
-     * inherit the level.
+     * Sets READ COMMITTED on MySQL, whose default level locks rows that a take only reads. A server with statement-based binary
+     * logging must keep its default, which is just as safe. Other databases have the right default. Setting their level would
+     * pass it on to a pooler's next client.
      */
     private void isolate() throws SQLException {
         if (dialect == Dialect.MYSQL || dialect == Dialect.MARIADB) {
@@ -77,7 +77,7 @@ final class Admission {
         throw new RefusedException(Problems.noIdentity(dialect, why));
     }
 
-    /** A replica may accept writes, which its primary never sees. */
+    /** Refuses a replica or a read-only server. A replica may accept writes, which its primary never sees. */
     private void checkRole() throws SQLException, RefusedException {
         List<String> roles = new ArrayList<>();
         for (String query : dialect.roles()) {
@@ -124,8 +124,8 @@ final class Admission {
     }
 
     /**
-     * The last statement makes the tables usable. So the check for a second set is repeated before it: another node may have
-     * begun in another schema.
+     * Checks for a second set of tables at the start, and again before the last statement, which makes the tables usable.
+     * Meanwhile another node may have begun to create tables in another schema.
      */
     private Server createTables(SQLException why) throws SQLException, RefusedException {
         List<String> schema = dialect.schema(identity.lease().length().toMillis());
@@ -173,7 +173,7 @@ final class Admission {
         return rows.get(0);
     }
 
-    /** A server that does not tell counts as replicated. */
+    /** A server that refuses the query about replication counts as replicated. */
     private boolean incarnationMayReturn() throws SQLException {
         return !dialect.replication().isEmpty()
                 && !identity.notReplicated()

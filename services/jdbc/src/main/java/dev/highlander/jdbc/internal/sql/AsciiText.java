@@ -4,7 +4,7 @@ package dev.highlander.jdbc.internal.sql;
 public final class AsciiText {
     private AsciiText() {}
 
-    /** Returns at most {@code longest} characters. Names are only for people, so a cut does no harm. */
+    /** Returns at most {@code longest} characters. Names are only for people, so truncation does no harm. */
     static String write(String text, int longest) {
         StringBuilder ascii = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {

@@ -23,7 +23,7 @@ public enum Dialect {
             "PostgreSQL",
             "(select to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYYMMDDHH24MISSUS')"
                     + " from set_config('synchronous_commit', 'on', true))") {
-        /** A physical standby refuses each write. The target of logical replication does not. */
+        /** Detects the target of logical replication, which accepts writes. A physical standby refuses writes by itself. */
         @Override
         List<String> roles() {
             return List.of("select 'REPLICA' from pg_subscription s join pg_subscription_rel r on r.srsubid = s.oid"
@@ -76,7 +76,7 @@ public enum Dialect {
         }
     },
 
-    /** {@code tempdb} is created at each start. */
+    /** The incarnation uses the creation time of {@code tempdb}, which is created anew at each start. */
     SQL_SERVER(
             "sqlserver",
             "Microsoft SQL Server",
@@ -100,7 +100,10 @@ public enum Dialect {
         }
     },
 
-    /** H2 may lose commits when its process dies, and a temporary table is gone whenever the database was closed. */
+    /**
+     * H2 may lose commits when its process dies. A temporary table holds the incarnation, because that table vanishes whenever
+     * the database closes.
+     */
     H2("h2", "H2", "(select here from highlander_here)") {
         @Override
         List<String> atEachConnection() {
@@ -127,7 +130,7 @@ public enum Dialect {
 
     static final String READ_ONLY = "READ_ONLY";
     static final String REPLICA = "REPLICA";
-    /** The server has a source, but may be the active one of two servers that replicate each other. */
+    /** The server replicates another server, but may be the active one of two servers that replicate each other. */
     static final String REPLICA_OR_SOURCE = "REPLICA_OR_SOURCE";
 
     private final String database;
@@ -216,7 +219,8 @@ public enum Dialect {
     }
 
     /**
-     * The dialect of the server behind a connection. A proxy may greet as MySQL whatever is behind it, so the server is asked.
+     * The dialect of the server behind a connection. A proxy may report MySQL even in front of MariaDB, so this method queries
+     * the server's version.
      *
      * @throws RefusedException if Highlander does not know the database
      */

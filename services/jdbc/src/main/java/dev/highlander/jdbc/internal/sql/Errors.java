@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * Sorts the errors of all drivers by their meaning. The vendor's number decides first, because SQL Server gives nearly every
- * error the state {@code S0001}, and MySQL gives {@code 42000} to many.
+ * Classifies the errors of all drivers. The vendor's error code takes precedence over the SQL state, because SQL Server gives
+ * nearly every error the state {@code S0001}, and MySQL gives {@code 42000} to many.
  */
 public final class Errors {
     /** The meaning of an error, with the SQL states and the vendors' numbers that have it. */

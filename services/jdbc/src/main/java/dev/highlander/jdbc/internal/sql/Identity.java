@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node that talks to the tables, and its settings.
  *
- * @param owner tells this node from other nodes of the same process
+ * @param owner distinguishes this node from other nodes of the same process
  * @param notReplicated whether the user has promised that the server has no replicas and is not a replica
- * @param schema the schema of the tables, or null where the connection decides
+ * @param schema the schema of the tables, or null for the connection's default schema
  */
 public record Identity(
         Object owner,

@@ -18,7 +18,10 @@ public final class KeyId {
         return of(TEXTS, namespace);
     }
 
-    /** Hashes the namespace, a zero byte and the key. Numbers are in no namespace. Tables store the result, so it must never change. */
+    /**
+     * Hashes the namespace, a zero byte and the key. Numeric keys have no namespace. Tables store the result, so it must never
+     * change.
+     */
     public static String of(Key key, Namespace namespace) {
         Key normal = key.normal();
         String text = (normal instanceof Key.Named ? namespace.name() : "") + '\0' + normal;

@@ -18,7 +18,7 @@ public final class MemoryDatabases {
         return url.startsWith("jdbc:h2:mem:") || url.startsWith("jdbc:hsqldb:mem:");
     }
 
-    /** Whether no copy can run that began in an earlier database under the same URL. */
+    /** Whether it is certain that no child still runs with a key from an earlier database at the same URL. */
     static boolean excludesEarlierCopy(Object node, String url, String incarnation) {
         String prefix = url + "\n";
         USED.computeIfAbsent(node, first -> ConcurrentHashMap.newKeySet()).add(prefix + incarnation);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The problems of a node on tables, each with its remedy. */
 public final class Problems {
-    /** These problems pass by themselves. After any other one, the node counts as refused. */
+    /** These problems may end by themselves. After any other problem, the node counts as refused. */
     private static final Set<String> TEMPORARY = Set.of(
             "UNREACHABLE", "NO_REPLY", "FIRST_WAIT", "LOCKED", "TOO_MANY_CONNECTIONS", "NO_DATABASE", "DATABASE_ERROR");
     /** After these problems a node tries again soon, since the next attempt may reach a server that is back. */
@@ -37,7 +37,10 @@ public final class Problems {
         return problem.code().equals("LOCKED");
     }
 
-    /** Drivers and pools also throw unchecked exceptions, often around a {@link SQLException}. */
+    /**
+     * Turns an exception into a problem. Drivers and pools also throw unchecked exceptions, often around a
+     * {@link SQLException}.
+     */
     public static Problem of(Throwable thrown, String where) {
         Throwable e =
                 thrown instanceof SQLException || !(thrown.getCause() instanceof SQLException cause) ? thrown : cause;
@@ -198,12 +201,15 @@ public final class Problems {
                         + "\") returns" + (schema == null ? "." : ", in the schema " + schema + "."));
     }
 
-    /** Removes the promise of a retry, which a program that is not a node does not keep. */
+    /** Removes the promise of a retry from the remedy, because a program that is not a node does not retry. */
     public static Problem ofVisitor(Problem problem) {
         return new Problem(problem.code(), problem.what(), problem.remedy().replace(RETRIES, ""));
     }
 
-    /** The problem of a program that is not a node. {@code schemas} are the schemas that have the tables. */
+    /**
+     * The problem to report when a program that is not a node can't read the tables. {@code schemas} are the schemas that have
+     * the tables.
+     */
     public static Problem unreadable(SQLException e, String where, Set<String> schemas) {
         return new Problem(
                 "TABLES_UNREADABLE",

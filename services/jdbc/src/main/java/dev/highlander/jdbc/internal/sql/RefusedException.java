@@ -2,7 +2,7 @@ package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.lock.Condition.Problem;
 
-/** The database can be reached, but can't be relied on until somebody changes something. */
+/** The database is reachable, but can't be used safely until an operator fixes the problem. */
 public final class RefusedException extends Exception {
     private static final long serialVersionUID = 1;
 

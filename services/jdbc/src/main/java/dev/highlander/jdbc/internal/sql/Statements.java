@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes statements on one connection so that nothing stays behind on the server (rule 9). Each statement commits by itself,
- * and the server ends its wait for a lock.
+ * Executes statements on one connection so that no transaction stays open on the server (rule 9). Each statement commits by
+ * itself, and the server limits how long a statement waits for a lock.
  */
 public final class Statements {
     private static final long MILLI = 1_000_000L;
@@ -31,7 +31,7 @@ public final class Statements {
     private final Connection connection;
     private final Dialect dialect;
     private final Lease lease;
-    /** The quoted schema and a dot, or empty where the connection decides. */
+    /** The quoted schema and a dot, or empty to use the connection's default schema. */
     private final String prefix;
 
     public interface RowReader<T> {
@@ -49,7 +49,7 @@ public final class Statements {
         this.prefix = prefix;
     }
 
-    /** Prepares a connection that was just opened. Without a schema, the connection decides where the tables are. */
+    /** Prepares a connection that was just opened. A null schema means the connection's default schema. */
     public static Statements on(Connection connection, Lease lease, @Nullable String schema)
             throws SQLException, RefusedException {
         connection.setAutoCommit(true);
@@ -74,11 +74,11 @@ public final class Statements {
         try {
             connection.setNetworkTimeout(Runnable::run, (int) Math.min(Integer.MAX_VALUE, limit / MILLI));
         } catch (SQLFeatureNotSupportedException e) {
-            // A database in this process is never silent.
+            // An in-process database needs no network timeout.
         }
     }
 
-    /** The wait for a lock is well below the reply limit, so that the server gives up first and the connection stays. */
+    /** The lock timeout is well below the reply limit, so that the server gives up first and the connection stays open. */
     private long lockWaitMillis() {
         return lease.margin() / MILLI;
     }
@@ -100,7 +100,7 @@ public final class Statements {
                 : name;
     }
 
-    /** The drivers of MySQL and MariaDB list a schema as a catalog, unless they are told otherwise. */
+    /** The drivers of MySQL and MariaDB list a schema as a catalog, unless they are configured otherwise. */
     private boolean exists(String schema) throws SQLException {
         DatabaseMetaData catalog = connection.getMetaData();
         return lists(catalog.getSchemas(), schema) || (!dialect.hasSchemas() && lists(catalog.getCatalogs(), schema));
@@ -202,8 +202,8 @@ public final class Statements {
     }
 
     /**
-     * Sends the limits with each statement, because a pooler would pass a setting of the session on to other clients. The driver
-     * keeps both in one message only if there are no parameters, so the values become literals.
+     * Sends the limits with each statement, because a pooler would pass a setting of the session on to other clients. The
+     * driver sends the limits and the statement in one message only if there are no parameters, so the values become literals.
      */
     private <T> T executeOnPostgres(Sql sql, ResultReader<T> result) throws SQLException {
         StringBuilder text = new StringBuilder("select set_config('lock_timeout', '" + lockWaitMillis() + "', true),"
@@ -221,7 +221,7 @@ public final class Statements {
         }
     }
 
-    /** This form means the same with every setting of {@code standard_conforming_strings}. */
+    /** Writes an SQL literal that means the same with every setting of {@code standard_conforming_strings}. */
     private static String literal(Object value) {
         return value instanceof Long
                 ? value.toString()

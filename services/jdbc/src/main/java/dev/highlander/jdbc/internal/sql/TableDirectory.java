@@ -33,10 +33,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Tells who holds which key in the tables of a database, without being a node there. */
+/** Reads the holder of each key from the tables of a database, without joining as a node. */
 public final class TableDirectory {
     private static final long LOOK_MILLIS = 100;
-    /** Leaves time for a URL whose first host is silent. */
+    /** Leaves time for a URL whose first host does not answer. */
     private static final Duration LOG_IN_LIMIT = Duration.ofSeconds(20);
 
     private final Connector connector;
@@ -45,7 +45,7 @@ public final class TableDirectory {
     /** The last heartbeat of each run, kept from one reading to the next. */
     private final Map<String, Beat> beats = new HashMap<>();
 
-    /** The connection of one reading. It has our time limits afterwards, so a pool must not hand it out again. */
+    /** The connection of one reading. Highlander's timeouts stay set on the connection, so a pool must not hand it out again. */
     private record Visit(Connection connection, boolean mayBePooled) implements AutoCloseable {
         @Override
         public void close() {
@@ -64,7 +64,7 @@ public final class TableDirectory {
      */
     private record Beat(long count, long since, boolean seen) {}
 
-    /** Without a schema, the connection decides where the tables are. */
+    /** A null schema means the connection's default schema. */
     public TableDirectory(Connector connector, @Nullable String schema) {
         this.connector = connector;
         this.schema = schema == null ? null : checkSchema(schema);
@@ -81,9 +81,9 @@ public final class TableDirectory {
     /**
      * Returns the directory of held keys: those of {@code namespace}, and numeric keys, which belong to no namespace.
      *
-     * <p>A reading waits until each holder has sent a heartbeat, which takes 0.2 of its lease. A holder that sends none for half of
-     * its lease is silent, and a glance waits only that long. After 1.25 leases the node holds nothing, because any node may take
-     * its keys.
+     * <p>A reading waits until each holder has sent a heartbeat, which takes 0.2 of its lease. A holder that sends none for
+     * half of its lease is shown as silent, and a glance waits only that long. After 1.25 leases of silence the holder is left
+     * out, because any node may take its keys.
      */
     public KeyDirectory of(Namespace namespace) {
         return new KeyDirectory() {
@@ -115,7 +115,7 @@ public final class TableDirectory {
         }
     }
 
-    /** Some drivers wait for ever for a server that is frozen. */
+    /** Connects with a time limit, because some drivers wait for ever for a frozen server. */
     private Connection open() throws InterruptedException {
         LogIns logIns = new LogIns(Time.system(), connector, "directory");
         CompletableFuture<Connection> logIn = logIns.next();

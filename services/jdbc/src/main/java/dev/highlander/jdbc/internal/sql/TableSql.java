@@ -12,8 +12,8 @@ import java.util.function.ToLongFunction;
 /**
  * The SQL of the protocol. Each statement checks its conditions against the table, whatever its sender believes.
  *
- * <p>A statement about many keys is one statement, not a batch of JDBC. A batch needs a transaction, whose row locks would stay
- * if the commit were lost (rule 9).
+ * <p>A request about many keys is one statement, not a JDBC batch. A batch needs a transaction, whose row locks would stay if
+ * the commit were lost (rule 9).
  */
 public final class TableSql {
     static final String ENTER =
@@ -39,7 +39,7 @@ public final class TableSql {
 
     static final String REMOVE = "delete from highlander_note where namespace_id = ? and note_id = ?";
 
-    /** Rule 6: deletes a run only if its beat has not moved since it was read. */
+    /** Rule 6: deletes a run only if its beat has not changed since it was read. */
     static final String FENCE = "delete from highlander_node where run_id = ? and beat = ?";
 
     static final String LEAVE = "delete from highlander_node where run_id = ?";
@@ -114,7 +114,7 @@ public final class TableSql {
                 .then(among(keys));
     }
 
-    /** Creates keys. Maps ids to names. */
+    /** Creates the rows of keys. {@code keys} maps ids to names. */
     Sql create(Map<String, String> keys) {
         List<Object> values = new ArrayList<>();
         keys.forEach((key, name) -> Collections.addAll(values, key, name));

@@ -33,7 +33,7 @@ public final class Tables {
     private final OtherAuthorities others;
     /** The id of the namespace in the tables of messages and notes. */
     private final String namespace;
-    /** Whether this user may read the table of messages and that of notes, by table name. Keys depend on neither. */
+    /** Whether this user may read the tables of messages and notes, by table name. Taking keys needs neither table. */
     private final Map<String, Boolean> readable = new HashMap<>();
 
     /** A row of {@link TableSql#read}. {@code run} is null unless the holder has a row. */
@@ -68,7 +68,7 @@ public final class Tables {
                         .map(table -> Problems.hintsUnreadable(table.getKey())));
     }
 
-    /** Returns the reply to a request: {@link Reply.Undone} if the database has undone it. */
+    /** Returns the reply to a request: {@link Reply.Undone} if the database has rolled it back. */
     public Reply execute(Request request) throws SQLException, RefusedException {
         try {
             return reply(request);
@@ -80,7 +80,7 @@ public final class Tables {
                 return new Reply.Undone(); // another node has created one of the rows, which the next attempt finds
             }
             if (Errors.isDuplicate(e) && request instanceof Request.Keep) {
-                return new Reply.Rows(1); // another node has written at the same moment, and counts as the later one
+                return new Reply.Rows(1); // another node wrote the note at the same moment, and its write wins
             }
             if (Errors.isDuplicate(e) && request instanceof Request.Say) {
                 return new Reply.Rows(0); // the first attempt succeeded, and only its reply was lost
@@ -171,7 +171,7 @@ public final class Tables {
         return known == null ? tryToRead(table) : known;
     }
 
-    /** An operator may have granted the privilege meanwhile. */
+    /** Tries the unreadable tables again, because an operator may have granted the privilege meanwhile. */
     private void retryUnreadable() throws SQLException {
         for (Map.Entry<String, Boolean> table : Map.copyOf(readable).entrySet()) {
             if (!table.getValue()) {
