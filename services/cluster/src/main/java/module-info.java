@@ -1,4 +1,4 @@
-/** Highlander's lock service without a server: the nodes themselves keep the registry of names. */
+/** Highlander's lock service without a server: the nodes themselves keep the registry of keys. */
 @org.jspecify.annotations.NullMarked
 @SuppressWarnings("requires-transitive-automatic") // JGroups has a name, and no descriptor
 module dev.highlander.cluster {

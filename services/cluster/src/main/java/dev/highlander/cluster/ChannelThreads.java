@@ -4,7 +4,7 @@ import org.jgroups.protocols.TP;
 import org.jgroups.util.DefaultThreadFactory;
 import org.jgroups.util.ThreadCreator;
 
-/** Makes the threads of a channel daemons, as those of the other lock services are. A process whose {@code main} has failed must end. */
+/** Creates a channel's threads as daemons, as the other lock services do. A process whose {@code main} has failed must end. */
 final class ChannelThreads extends DefaultThreadFactory {
     private ChannelThreads() {
         super("jgroups", true, true);

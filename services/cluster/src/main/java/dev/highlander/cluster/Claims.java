@@ -89,7 +89,7 @@ final class Claims {
         changed.add(tenure.key);
     }
 
-    /** Removes a tenure of which the coordinator knows nothing. */
+    /** Removes a tenure without sending a release to the coordinator. */
     void forget(Tenure tenure) {
         tenures.remove(tenure.id);
         of(tenure.key).held = null;
@@ -127,7 +127,7 @@ final class Claims {
         changed.clear();
     }
 
-    /** The changes since the coordinator was last told; empty if everything changed back. */
+    /** Returns the changes that were not sent to the coordinator yet; empty if they cancel each other out. */
     Optional<Change> changes(ViewId view, long highest) {
         List<ClusterKey> wants = new ArrayList<>();
         List<ClusterKey> unwants = new ArrayList<>();

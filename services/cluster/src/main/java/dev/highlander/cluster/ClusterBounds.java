@@ -32,8 +32,8 @@ record ClusterBounds(ClusterSettings settings, Timings timings) {
     }
 
     /**
-     * A heartbeat that arrives right after a check counts until the next check. The heartbeat may also have waited in a queue
-     * while a view was being confirmed.
+     * JGroups looks for missing heartbeats once in each heartbeat interval, so it may notice a silence one interval late. The
+     * heartbeat may also have waited in a queue while a view was being confirmed.
      */
     private Duration silence() {
         return timings.silence()

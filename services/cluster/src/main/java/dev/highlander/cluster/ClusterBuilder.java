@@ -56,8 +56,8 @@ public final class ClusterBuilder {
     ClusterBuilder() {}
 
     /**
-     * Sets the addresses of other nodes, each as {@code host:port}. Not all nodes are needed, but one of them has to run
-     * whenever a node starts. This node's own address may be among them. By default, only this machine is searched.
+     * Sets the addresses of other nodes, each as {@code host:port}. The list need not be complete, but one listed node must be
+     * running whenever a node starts. This node's own address may be among them. By default, only this machine is searched.
      *
      * @throws IllegalArgumentException if one of them is not an address, or if there are more than 100
      */
@@ -78,10 +78,10 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Sets names that have the addresses of all nodes, each as {@code name:port} or {@code name}. An example is a headless
-     * service in Kubernetes with {@code publishNotReadyAddresses}. The names are looked up repeatedly, so nodes may come and
-     * go. A node that finds no other waits until the names list its own address. Use this instead of {@link #peers}, and
-     * with {@link #bind}.
+     * Sets DNS names that resolve to the addresses of all nodes, each as {@code name:port} or {@code name}. An example is a
+     * headless service in Kubernetes with {@code publishNotReadyAddresses}. The names are looked up repeatedly, so nodes may
+     * come and go. A node that finds no other waits until the names list its own address. Use this instead of {@link #peers},
+     * and with {@link #bind}.
      *
      * @throws IllegalArgumentException if one of them is not a name
      */
@@ -131,8 +131,8 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Permits an address that other machines can reach without a {@link #secret}. Anybody who reaches the address can take every
-     * key.
+     * Permits binding without a {@link #secret} to an address that other machines can reach. Anybody who reaches the address
+     * can take every key.
      */
     public ClusterBuilder insecure() {
         insecure = true;
@@ -140,8 +140,8 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Sets the number of members, this node included, that a grant takes. It has to be more than half of all nodes that may
-     * ever run at once, and the same on all of them. By default there is no quorum.
+     * Sets the number of members, this node included, that a grant requires. The number has to be more than half of all nodes
+     * that may ever run at once, and the same on all of them. By default there is no quorum.
      *
      * @throws IllegalArgumentException if it is less than two
      */
@@ -170,14 +170,15 @@ public final class ClusterBuilder {
 
     /**
      * Sets how long a node trusts a confirmed check. The default is {@link Detection#silence}. Use the same on all nodes.
-     * Without a quorum it can't be longer than the default, or a frozen node would not know that others have taken over.
+     * Without a quorum, the lease can't be longer than the default, or a frozen node would not know that others have taken
+     * over.
      */
     public ClusterBuilder lease(Lease length) {
         lease = Objects.requireNonNull(length, "lease");
         return this;
     }
 
-    /** Keeps the keys of applications apart that share a cluster. The default is {@link Namespace#DEFAULT}. */
+    /** Separates the keys of applications that share a cluster. The default is {@link Namespace#DEFAULT}. */
     public ClusterBuilder namespace(Namespace of) {
         namespace = Objects.requireNonNull(of, "namespace");
         return this;
@@ -196,9 +197,9 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Uses a connected channel of yours. You still configure and close it. The locks use a channel of their own on top of
-     * it, so neither receives the other's messages. Your channel decides how members and failures are found and who may
-     * join. Set {@link #detection} to match it.
+     * Uses a connected channel of yours. You still configure and close it. The locks use a channel of their own on top of it,
+     * so neither receives the other's messages. Your channel controls discovery, failure detection, and which nodes may join.
+     * Set {@link #detection} to match it.
      */
     public ClusterBuilder on(JChannel connected) {
         channel = Objects.requireNonNull(connected, "channel");
@@ -312,7 +313,7 @@ public final class ClusterBuilder {
      * Returns the directory of the keys of {@link #namespace}, for a program that is not a member. Set the {@link #secret}, and
      * {@link #peers} or {@link #dns}. At least one member must answer. A member that takes more than a second is shown as silent.
      *
-     * @throws IllegalArgumentException if the settings do not say whom to ask
+     * @throws IllegalArgumentException if the settings give no addresses of members to ask
      */
     public KeyDirectory keyDirectory(String cluster) {
         StatusFormat format = formatOutside(cluster);
@@ -324,7 +325,7 @@ public final class ClusterBuilder {
      *
      * @param patience how long each member may take to answer
      * @throws UnavailableException if no member answers
-     * @throws IllegalArgumentException if the settings do not say whom to ask
+     * @throws IllegalArgumentException if the settings give no addresses of members to ask
      * @deprecated {@link dev.highlander.Status#of(dev.highlander.lock.LockSettings)} does this for every lock service
      */
     @Deprecated(since = "0.3.0")
@@ -361,11 +362,11 @@ public final class ClusterBuilder {
     }
 
     /**
-     * Lets {@code visit} exchange messages with the nodes of {@link #namespace}. The rest is as with {@link #keyDirectory}. Nodes of earlier
-     * versions take no part.
+     * Lets {@code visit} exchange messages with the nodes of {@link #namespace}. It needs the same settings as
+     * {@link #keyDirectory}. Nodes of earlier versions take no part.
      *
      * @throws UnavailableException if no member answers
-     * @throws IllegalArgumentException if the settings do not say whom to ask
+     * @throws IllegalArgumentException if the settings give no addresses of members to ask
      */
     public <T> T visit(String cluster, Duration patience, ClusterMessages.Visit<T> visit) {
         return new ClusterMessages(formatOutside(cluster), namespace, askedOutside(), patience).carryFor(visit);

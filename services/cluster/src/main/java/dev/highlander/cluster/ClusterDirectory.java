@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * coordinator's registry is used.
  */
 final class ClusterDirectory {
-    /** Each member is asked by a thread of its own. */
+    /** Limits the number of threads, because each member is asked on a thread of its own. */
     private static final int MOST_MEMBERS = 1000;
 
     private final String cluster;
@@ -37,7 +37,7 @@ final class ClusterDirectory {
     private final Map<HostPort, StatusFormat.Answer> answers = new LinkedHashMap<>();
     private final Map<HostPort, String> silent = new LinkedHashMap<>();
 
-    /** A key that is held, or that nobody has. */
+    /** A key that is held or wanted. */
     private record Found(ClusterKey key, Optional<Holder> holder, State state) {}
 
     /** Asks one member, and blocks. */
@@ -130,7 +130,7 @@ final class ClusterDirectory {
                 .toList();
     }
 
-    /** Only a member can hold a key. Other addresses may have been given by mistake. */
+    /** Whether an answer lists this address as a member. Any other address may be a mistake, and can't hold a key. */
     private boolean isMember(HostPort address) {
         return answers.values().stream().anyMatch(answer -> answer.members().contains(address.toString()));
     }

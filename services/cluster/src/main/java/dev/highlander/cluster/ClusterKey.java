@@ -27,7 +27,7 @@ record ClusterKey(String namespace, Key key) {
         return key.toString();
     }
 
-    /** Not generated, for the same reason as in {@link Peer}. */
+    /** Written by hand, for the same reason as in {@link Peer}. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ClusterKey that && that.namespace.equals(namespace) && that.key.equals(key);

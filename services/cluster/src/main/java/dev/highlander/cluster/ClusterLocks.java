@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock service that needs no server. The nodes find each other, and one of them grants the keys.
  *
- * <p>While the network is whole, one copy runs. Without a {@linkplain ClusterBuilder#quorum quorum}, each side of a split
- * runs a copy. When the network heals, the older copy continues. The other one is stopped with
+ * <p>While all nodes can reach each other, one copy runs. Without a {@linkplain ClusterBuilder#quorum quorum}, each side of a
+ * split runs a copy. When the network heals, the older copy continues. The other one is stopped with
  * {@link dev.highlander.lock.Loss#CONFLICT} and waits for the key again.
  *
  * <p>With a quorum, only the side that has the quorum runs a copy. Two copies never run at once if
@@ -150,7 +150,7 @@ public final class ClusterLocks implements Locks {
         return session.memberships.listen(listener);
     }
 
-    /** {@inheritDoc} Members of versions without messages get none. */
+    /** {@inheritDoc} Members that run a version without this feature receive no messages. */
     @Override
     public Optional<Messages> messages() {
         return Optional.of(session.messages);
@@ -179,7 +179,7 @@ public final class ClusterLocks implements Locks {
     /**
      * {@inheritDoc}
      *
-     * <p>Waits until the cluster has been left, but no longer than a lease: the others then find out by themselves.
+     * <p>Waits until the cluster has been left, but no longer than a lease: other nodes then treat this one as gone anyway.
      */
     @Override
     public void close() {

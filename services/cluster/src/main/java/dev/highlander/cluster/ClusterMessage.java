@@ -68,7 +68,7 @@ sealed interface ClusterMessage {
 
     // Between any two members.
 
-    /** Asks for an acknowledgement, which extends the sender's holds. Without a quorum nobody sends it. */
+    /** Asks for an acknowledgement, which extends the sender's holds. A cluster without a quorum sends no beats. */
     record Beat(ViewId view, long number, long highest) implements ClusterMessage {}
 
     record Ack(ViewId view, long number, long highest) implements ClusterMessage {}
@@ -96,8 +96,8 @@ sealed interface ClusterMessage {
     /**
      * The members that may hold a key because the sender acknowledged their beats.
      *
-     * @param sinceOpenView whether the sender knows of an open view, and names everybody since then. Otherwise it names
-     *     everybody since its own start.
+     * @param sinceOpenView whether the sender knows of an open view, and lists all members since that view. Otherwise the
+     *     sender lists all members since its own start.
      */
     record PossibleHolders(boolean sinceOpenView, List<Peer> members) {
         static final PossibleHolders NONE = new PossibleHolders(false, List.of());

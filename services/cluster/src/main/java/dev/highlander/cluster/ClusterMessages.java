@@ -14,8 +14,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Exchanges messages with the nodes of a peer cluster, for a program that is not a member. One of the members carries them.
- * {@link ClusterBuilder#visit} opens such an exchange.
+ * Exchanges messages with the nodes of a peer cluster, for a program that is not a member. One of the members relays the
+ * messages. {@link ClusterBuilder#visit} opens such an exchange.
  */
 public final class ClusterMessages {
     /** How long to wait for a text to send. The member is asked for new texts after this time, even if there is none to send. */
@@ -89,7 +89,7 @@ public final class ClusterMessages {
         return Optional.empty();
     }
 
-    /** Sends and fetches texts until the visit is over. Texts may get lost, so a visitor that hears no answer has to ask again. */
+    /** Sends and fetches texts until the visit ends. Texts may get lost, so a visitor that gets no answer has to ask again. */
     private void carry() {
         try {
             while (!over || !waiting.isEmpty()) {
@@ -102,7 +102,7 @@ public final class ClusterMessages {
                 ask(texts).ifPresent(heard -> heard.forEach(board::arrived));
             }
         } catch (InterruptedException e) {
-            // This can't happen, because nobody else knows this thread.
+            // This can't happen, because no other code has a reference to this thread.
         }
     }
 }

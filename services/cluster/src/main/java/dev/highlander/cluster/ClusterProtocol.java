@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * One node of a cluster: its {@link Member}, and the {@link Registry} while it is the coordinator of its view. Events and
  * the time go in, actions come out. It has no threads, no I/O and no clock.
  *
- * <p>Almost every message is about one view. It is void in a later view, and waits for a view that is not installed yet.
- * Messages of one member have to arrive in the order in which they were sent. Some may get lost when the view changes.
+ * <p>Almost every message is about one view. Such a message is void in a later view, and waits if its view is not installed
+ * yet. Messages of one member have to arrive in the order in which they were sent. Some may get lost when the view changes.
  */
 final class ClusterProtocol {
-    /** The most messages that wait for their view. Members repeat what is dropped. */
+    /** The most messages that wait for their view. Members resend dropped messages. */
     private static final int MOST_EARLY = 4096;
 
     private final ClusterSettings settings;
@@ -43,7 +43,7 @@ final class ClusterProtocol {
     private @Nullable Peer self;
     private @Nullable ClusterView view;
     private @Nullable Registry registry;
-    /** After its goodbye, this node neither hears nor says anything. Otherwise the goodbye would not stay true. */
+    /** After its goodbye, this node neither handles nor sends messages. Otherwise its goodbye would become outdated. */
     private boolean finished;
     /** The time of the last events. Only a node without a quorum uses it, to notice a freeze. */
     private @Nullable Moment lastAwake;
@@ -175,7 +175,7 @@ final class ClusterProtocol {
         waiting.forEach(this::route);
     }
 
-    /** In a later view, this node starts anew under another address. */
+    /** Resets the state, because this node has another address in any later view. */
     private void leave() {
         view = null;
         registry = null;
@@ -214,7 +214,7 @@ final class ClusterProtocol {
         }
     }
 
-    /** A report for a view that is over still shows that its member was in that view. See {@link Settle}. */
+    /** A report for a view that has ended still shows that its member was in that view. See {@link Settle}. */
     private boolean continuesSettle(ClusterMessage late) {
         return late instanceof Report && settings.hasQuorum();
     }
@@ -238,7 +238,7 @@ final class ClusterProtocol {
         return !loneStart.hasMetOthers() && !(registry != null && registry.isOpen());
     }
 
-    /** Whether this node can't know that it is alone, since no name lists it yet. */
+    /** Whether this node can't know that it is alone, since no DNS name lists it yet. */
     boolean isUnlisted() {
         return loneStart.isUnlisted();
     }
@@ -250,7 +250,7 @@ final class ClusterProtocol {
                 : Optional.of(member.status(Optional.ofNullable(registry).map(Registry::known)));
     }
 
-    /** Whether every hold is released and the goodbye said, so that the node may leave the cluster. */
+    /** Whether every hold is released and the goodbye is sent, so that the node may leave the cluster. */
     boolean isFinished() {
         return finished;
     }

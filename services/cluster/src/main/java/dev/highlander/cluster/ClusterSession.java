@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link ClusterProtocol}. The work thread brings it events and carries out its actions. A second thread calls claimants
- * and listeners. Neither thread ever blocks. Joining and leaving take a while, so they have threads of their own.
+ * Runs a {@link ClusterProtocol}. The work thread delivers its events and carries out its actions. A second thread calls
+ * claimants and listeners. Neither thread ever blocks. Joining and leaving take a while, so they have threads of their own.
  */
 final class ClusterSession {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cluster");
@@ -241,7 +241,7 @@ final class ClusterSession {
             boolean startsAmongOthers = problem.code().equals(Problems.WRONG_SECRET) && protocol.awaitsOthers();
             problems.alarm(startsAmongOthers ? Level.WARNING : Level.ERROR, problem, time.nanos());
             if (startsAmongOthers) {
-                // This node starts among others with another secret. It must not begin a second cluster at once.
+                // The running nodes have another secret. This node must not start a second cluster at once.
                 long until = time.nanos() + settings.discoveryNanos();
                 problems.wrongSecretHeard(problem, until);
                 work.at(until, this::updateCondition);
@@ -253,7 +253,7 @@ final class ClusterSession {
 
     // Called on the work thread.
 
-    /** Events that come together are decided together, so that a thousand claims take one message. */
+    /** Queues an event. Queued events are handled as one batch, so that a thousand claims need only one message. */
     private void add(Event event) {
         events.add(event);
         if (events.size() == 1) {
@@ -334,7 +334,7 @@ final class ClusterSession {
         return new Check(now - trusted.trust().at(), left);
     }
 
-    /** Sets the condition at once. Its listeners are foreign code, for which the registry must not wait. */
+    /** Sets the condition at once. Listeners run on another thread, because the registry must not wait for users' code. */
     private void tell(Condition next) {
         conditions.become(next, telling::execute);
     }

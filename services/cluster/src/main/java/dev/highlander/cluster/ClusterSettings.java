@@ -5,7 +5,7 @@ import dev.highlander.lock.Lease;
 /**
  * The settings that all members of a cluster share.
  *
- * @param quorum the number of members that a grant takes; zero without a quorum
+ * @param quorum the number of members that a grant requires; zero without a quorum
  * @param discoveryNanos how long a node that has met no other waits before it grants itself anything
  */
 record ClusterSettings(Lease lease, int quorum, long discoveryNanos) {

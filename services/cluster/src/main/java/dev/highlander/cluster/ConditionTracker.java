@@ -33,7 +33,7 @@ final class ConditionTracker {
         boolean goesOn = sameCode.containsKey(problem.what());
         if (goesOn || sameCode.size() < MOST_OF_A_KIND) {
             sameCode.put(problem.what(), now);
-            // Two holders are always logged: each time breaks the guarantee anew.
+            // Two holders are always logged: each occurrence breaks the guarantee anew.
             if (!goesOn || problem.code().equals(Problems.TWO_HOLDERS)) {
                 LOG.log(level, "{0}", problem);
             }

@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * Chooses the term that continues when a split has healed and several nodes hold the same key.
  *
- * <p>The coordinator calls it on the lock service's thread, so it has to return at once. Another node may have to decide
- * again. So the choice must depend only on the terms, and not on their order.
+ * <p>The coordinator calls it on the lock service's thread, so it has to return at once. Another node may have to decide the
+ * same conflict again. So the choice must depend only on the terms, and not on their order.
  */
 @FunctionalInterface
 public interface ConflictResolver {

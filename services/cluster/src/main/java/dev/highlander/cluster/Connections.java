@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A TCP transport that sends to each member on a thread of its own.
  *
- * <p>JGroups sends all messages on one thread. That thread blocks while it connects to an unreachable address, or writes to
- * a frozen member. Meanwhile the other members hear nothing, and take each other for dead.
+ * <p>JGroups sends all messages on one thread. That thread blocks while it connects to an unreachable address, or writes to a
+ * frozen member. Meanwhile the other members receive nothing from this node, and suspect that it has failed.
  */
 final class Connections extends TCP {
     private static final short ID = 3303;
 
-    /** The most messages that wait for one connection. The layers above repeat what is dropped. */
+    /** The most messages that wait for one connection. The layers above retransmit dropped messages. */
     private static final int MOST_WAITING = 1024;
 
     /** How long the last messages to or from a member that leaves may take. */
@@ -76,7 +76,10 @@ final class Connections extends TCP {
         });
     }
 
-    /** Sets the session that answers questions and is told of strangers. Call this before the transport starts. */
+    /**
+     * Sets the session that answers questions and gets the alarms about connections in a foreign protocol. Call this before the
+     * transport starts.
+     */
     void answering(StatusFormat form, ClusterSession by) {
         statusFormat = form;
         session = by;
@@ -144,7 +147,10 @@ final class Connections extends TCP {
         return all;
     }
 
-    /** Reports strangers, and keeps other warnings out of the log. Broken connections are noticed by other means. */
+    /**
+     * Reports connections in a foreign protocol, and keeps other warnings out of the log. Broken connections are noticed by
+     * other means.
+     */
     private final class Quiet extends JDKLogImpl {
         Quiet() {
             super(Connections.class);
@@ -183,7 +189,8 @@ final class Connections extends TCP {
     }
 
     /**
-     * Reports a member whose connection broke. The connection's own thread calls this as it ends, so it may block.
+     * Reports a member whose connection broke. The connection's own thread calls this method as it ends, so the method may
+     * block.
      *
      * <p>JGroups would link three lambdas and wake another thread first. That would delay the takeover after a crash.
      */
@@ -224,7 +231,7 @@ final class Connections extends TCP {
             for (byte[] next = next(to); next != null; next = next(to)) {
                 super.send(to, next, 0, next.length);
             }
-        } catch (Throwable e) { // After an error, too, the entry must go, or nobody sends to this member again.
+        } catch (Throwable e) { // Remove the queue even after an Error, or no thread sends to this member again.
             log.debug("%s does not answer: %s", to, e);
             synchronized (waiting) {
                 waiting.remove(to);

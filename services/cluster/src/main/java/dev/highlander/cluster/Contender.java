@@ -12,7 +12,7 @@ import java.util.UUID;
  * @param node the name of the node that holds it
  * @param run identifies the process of that node
  * @param token the token of the term. An older term has a smaller token.
- * @param since the time of the grant, by the clock of the node that granted it
+ * @param since the time of the grant, by the wall clock of the holder or of the coordinator that granted the key
  */
 public record Contender(String node, UUID run, long token, Instant since) {
     Holder holder() {

@@ -19,10 +19,10 @@ import org.jgroups.stack.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Excludes a member at once when its process has ended: its connection broke, and its port refuses a new one. JGroups asks
- * all other suspects whether they live.
+ * Excludes a member at once when its process has ended: its connection broke, and its port refuses a new one. JGroups verifies
+ * all other suspects as usual.
  *
- * <p>The protocol stands above the transport and below {@link VERIFY_SUSPECT2}, which it bypasses.
+ * <p>The protocol sits above the transport and below {@link VERIFY_SUSPECT2}, which it bypasses.
  */
 final class DeathCheck extends Protocol {
     private static final int ATTEMPTS = 3;
@@ -31,7 +31,7 @@ final class DeathCheck extends Protocol {
 
     static final Duration PATIENCE = Duration.ofMillis(500);
 
-    /** During a merge, JGroups excludes nobody and forgets the report. So the report is repeated. */
+    /** During a merge, JGroups excludes no member and drops the suspicion. So the suspicion is reported up to this many times. */
     private static final int MOST_REPORTS = 50;
 
     private static final long REPORT_AGAIN_MILLIS = 100;

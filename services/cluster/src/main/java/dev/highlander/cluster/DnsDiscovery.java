@@ -17,7 +17,7 @@ import org.jgroups.protocols.dns.DNS_PING;
 import org.jgroups.stack.IpAddress;
 
 /**
- * Finds members by names, which it looks up each time. A name without an address has no members yet.
+ * Finds members by DNS names, which it looks up for each search. A name without an address has no members yet.
  *
  * <p>A look-up takes long if the name server does not answer. Meanwhile, the addresses of the last look-up are used.
  */
@@ -83,8 +83,8 @@ final class DnsDiscovery implements DNSResolver {
     }
 
     /**
-     * Whether the names list this node. Empty if they have no address yet, or if this node has a loopback address and all of
-     * theirs are on other machines, which can't reach it.
+     * Whether the names list this node. Empty if the names have no address yet. Also empty if this node has a loopback address
+     * and the names list only other machines, which can't reach this node.
      */
     static Optional<Boolean> lists(List<InetAddress> addresses, InetAddress own) {
         boolean isComparable = own.isLoopbackAddress()
@@ -118,8 +118,8 @@ final class DnsDiscovery implements DNSResolver {
      */
     static final class FreshLookup implements Lookup {
         /**
-         * This many spellings let a cache entry expire before its spelling returns, and keep the cache small if entries never
-         * expire.
+         * Large enough that a cache entry expires before its spelling is used again. Small enough to keep the cache small if
+         * entries never expire.
          */
         private static final int SPELLINGS = 1 << 8;
 

@@ -32,7 +32,7 @@ sealed interface Event {
     /** The DNS names of the cluster have addresses. {@code own} tells whether this node's address is among them. */
     record Listed(boolean own) implements Event {}
 
-    /** Other nodes are there, but have another secret, so this one can't read their messages. */
+    /** Other nodes are there, but have another secret, so this node can't read their messages. */
     record WrongSecretHeard() implements Event {}
 
     /** The time of {@code wakeAt} has come. */

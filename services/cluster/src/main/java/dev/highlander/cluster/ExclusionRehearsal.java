@@ -15,8 +15,8 @@ import org.jgroups.stack.ProtocolStack;
 import org.jgroups.util.UUID;
 
 /**
- * Lets JGroups exclude a member that was never there, without a network. Otherwise it would load and link that code when the first
- * member dies, while nobody runs the child.
+ * Lets JGroups exclude a fake member, without a network. Otherwise the JVM would load and link that code when the first member
+ * dies, while no node runs the child.
  */
 final class ExclusionRehearsal {
     private static final String NAME = "highlander-rehearsal";
@@ -28,7 +28,7 @@ final class ExclusionRehearsal {
 
     private ExclusionRehearsal() {}
 
-    /** Returns the view that is left. It uses the protocols alone, because a channel that connects writes to the log. */
+    /** Returns the view after the exclusion. Drives the protocols directly, because a channel that connects writes to the log. */
     static View run() throws Exception {
         DeathCheck check = new DeathCheck();
         List<Protocol> transport = List.of(new SHARED_LOOPBACK(), new SHARED_LOOPBACK_PING(), check);
@@ -56,7 +56,10 @@ final class ExclusionRehearsal {
         }
     }
 
-    /** {@link ProtocolStack#init} also searches all protocols for annotations, which costs more than the whole rehearsal. */
+    /**
+     * Replaces {@link ProtocolStack#init}, which also searches all protocols for annotations. That search costs more than the
+     * whole rehearsal.
+     */
     private static void initialize(ProtocolStack stack) throws Exception {
         stack.setDownProtocol(stack.getTopProtocol());
         TP transport = stack.getTransport();

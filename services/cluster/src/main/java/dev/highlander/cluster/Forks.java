@@ -16,7 +16,7 @@ final class Forks {
 
     private Forks() {}
 
-    /** Drops messages for locks that are closed here. JGroups would log a warning for each of them. */
+    /** Drops messages for a lock service that is closed on this node. JGroups would log a warning for each of them. */
     private record Quiet(UnknownForkHandler usual) implements UnknownForkHandler {
         @Override
         public @Nullable Object handleUnknownForkStack(Message message, String stack) {

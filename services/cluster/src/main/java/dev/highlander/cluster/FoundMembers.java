@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forgets members that left while this node tried to join. JGroups keeps every member that any attempt has found, and asks
- * former coordinators again and again. A node would wait for them for minutes although nobody else is there.
+ * former coordinators again and again. A node would wait for them for minutes although no other node is running.
  *
- * <p>A member is forgotten after the silence that makes members count as failed.
+ * <p>A member is forgotten once it has been silent for the timeout of failure detection.
  */
 final class FoundMembers extends Protocol {
     private final long silenceNanos;
@@ -34,7 +34,7 @@ final class FoundMembers extends Protocol {
         this.clock = clock;
     }
 
-    /** These events come on the thread that joins, and on no other. */
+    /** Needs no lock, because only the joining thread sends the events that are handled here. */
     @Override
     public Object down(Event event) {
         if (event.getType() == Event.CONNECT) {

@@ -43,7 +43,7 @@ final class Guests {
         return makeRoom();
     }
 
-    /** Notes the size of the frame that a peer is sending, or 0 when it is complete. Returns the connections to be closed. */
+    /** Records the size of the frame that a peer is sending, or 0 when it is complete. Returns the connections to be closed. */
     synchronized List<Connection> sends(Address peer, int frameBytes) {
         Guest guest = guests.get(peer);
         if (guest == null) {

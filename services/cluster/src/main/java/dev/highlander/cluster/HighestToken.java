@@ -5,7 +5,7 @@ package dev.highlander.cluster;
  * clocks disagree.
  */
 final class HighestToken {
-    /** The year 9999. A higher token is a forgery or a fault, and would use up all that are left. */
+    /** The year 9999. A higher token is a forgery or a fault, and could use up all remaining tokens. */
     static final long LAST = 253_402_300_799_000_000L;
 
     private long token;

@@ -13,7 +13,10 @@ import java.util.Set;
  * every holder, so earlier members no longer count. A member that said goodbye does not count either.
  */
 final class HolderTracker {
-    /** Beyond this number, {@link #NOBODY} stands for all further members. It never reports, so the registry settles. */
+    /**
+     * Beyond this number, {@link #NOBODY} stands for all further members. That peer never reports, so the registry waits a full
+     * settle.
+     */
     private static final int MOST = 1000;
 
     private static final Peer NOBODY = new Peer(0, 0);
@@ -34,12 +37,12 @@ final class HolderTracker {
         this.rules = rules;
     }
 
-    /** Returns the possible holders at the time when the present view was installed. Reports name these. */
+    /** Returns the possible holders at the time when the present view was installed, for use in reports. */
     PossibleHolders beforeThisView() {
         return before;
     }
 
-    /** Returns the present possible holders. A goodbye names these. */
+    /** Returns the present possible holders, for use in a goodbye. */
     PossibleHolders untilNow() {
         return possibleHolders(sinceOpenView, met);
     }
@@ -79,7 +82,7 @@ final class HolderTracker {
         before = possibleHolders(before.sinceOpenView(), members);
     }
 
-    /** A member that said goodbye and sends beats again has new locks on the same channel. */
+    /** Counts a member again if it sends beats after its goodbye: it has opened a new lock service on the same channel. */
     void weAcknowledged(Peer from) {
         if (departed.remove(from)) {
             met.add(from);

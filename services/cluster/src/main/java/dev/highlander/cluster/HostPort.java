@@ -41,7 +41,7 @@ record HostPort(String host, int port) {
         return new HostPort(host, port);
     }
 
-    /** The same address with the host in numbers. */
+    /** The same address with the host resolved to an IP address. */
     HostPort numeric() {
         return new HostPort(resolve("peer").getAddress().getHostAddress(), port);
     }
@@ -81,7 +81,7 @@ record HostPort(String host, int port) {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }
 
-    /** Not generated, for the same reason as in {@link Peer}. */
+    /** Written by hand, for the same reason as in {@link Peer}. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof HostPort that && that.host.equals(host) && that.port == port;

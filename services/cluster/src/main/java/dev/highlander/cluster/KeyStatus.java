@@ -20,7 +20,7 @@ public record KeyStatus(Key key, Optional<Holder> holder, State state, List<Stri
     public enum State {
         /** The holder may run its child. */
         RUNNING,
-        /** The holder does not run its child yet, or has lost the key and stops it. */
+        /** The holder has not started its child yet, or has lost the key and is stopping the child. */
         HELD,
         /** A node that may hold the key does not answer. It is frozen, unreachable or busy. */
         SILENT,

@@ -48,7 +48,7 @@ final class Link implements Receiver, ChannelListener {
     void close() {
         below.removeChannelListener(this);
         if (channel == below || opened) {
-            channel.close(); // Closing a channel that never opened would close its connected namesake.
+            channel.close(); // Closing an unopened fork would close the connected fork of the same name.
         }
         if (channel instanceof ChannelListener listener) {
             below.removeChannelListener(listener); // JGroups forgets to remove this listener.

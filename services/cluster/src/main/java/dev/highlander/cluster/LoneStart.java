@@ -3,8 +3,8 @@ package dev.highlander.cluster;
 import static dev.highlander.cluster.RegistryRules.NEVER;
 
 /**
- * Decides when a node that has met no other may grant itself keys. Nodes that start together must find each other before one
- * of them does.
+ * Decides when a node that has met no other may grant itself keys. Nodes that start together must find each other before one of
+ * them grants a key.
  */
 final class LoneStart {
     /** How long a node waits to be listed. This is longer than name servers usually cache an answer. */
@@ -29,7 +29,7 @@ final class LoneStart {
     }
 
     void joined(long now) {
-        startedAt = Math.max(startedAt, now); // Nobody could answer before the join.
+        startedAt = Math.max(startedAt, now); // No other node could answer before the join.
     }
 
     void installed(ClusterView view) {
@@ -57,8 +57,9 @@ final class LoneStart {
     /**
      * Records that the DNS names have addresses. {@code own} tells whether this node's address is among them.
      *
-     * <p>If two nodes start together, the one that is listed later finds the other. So a node that is not listed can't know that
-     * it is alone. After {@link #UNLISTED_NANOS}, it assumes that the names will never list it, as when they lead to a gateway.
+     * <p>If two nodes start together, the node that is listed later finds the other. So a node that is not listed can't know
+     * that it is alone. After {@link #UNLISTED_NANOS}, it assumes that the names will never list it, as when they lead to a
+     * gateway.
      */
     void listed(boolean own, long now) {
         if (isUnlisted() && (own || now - startedAt >= UNLISTED_NANOS)) {

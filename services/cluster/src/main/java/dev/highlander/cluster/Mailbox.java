@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the texts of {@link Messages} between members. Has no threads, no I/O and no clock.
  *
- * <p>Members of earlier versions report a {@link Said} as an error, so it goes only to members that have announced that they
- * read it. The announcement is an {@link Ask} with the number {@link #ANNOUNCEMENT}, which no question has. Earlier members
- * take it for a question, and nobody waits for their answer. A member announces itself when it has something to say, or when
- * it hears another announcement. So a cluster in which nobody says anything has no additional messages.
+ * <p>Members of earlier versions report a {@link Said} as an error, so texts go only to members that have announced that they
+ * can read them. The announcement is an {@link Ask} with the number {@link #ANNOUNCEMENT}, which no question has. Members of
+ * earlier versions answer it like a question, and their answer is ignored. A member announces itself when it has a text to
+ * send, or when it receives an announcement. So a cluster without texts has no additional messages.
  */
 final class Mailbox {
     static final long ANNOUNCEMENT = -1;
@@ -24,7 +24,7 @@ final class Mailbox {
     private static final ClusterKey ANNOUNCED = new ClusterKey("highlander", Key.of("texts"));
     /** The time after which a member that does not answer gets another announcement. */
     private static final long AGAIN_NANOS = 5_000_000_000L;
-    /** An announcement within this time after our own counts as its answer, and is not answered. */
+    /** An announcement within this time after this node's own counts as the answer to it, and is not answered. */
     private static final long CROSSING_NANOS = 1_000_000_000L;
 
     private static final int MOST_WAITING = 100;
@@ -32,7 +32,7 @@ final class Mailbox {
     private final Map<Peer, Other> others = new HashMap<>();
     private final List<Action> actions = new ArrayList<>();
 
-    /** Another member. */
+    /** Whether another member can read texts, and the texts that wait for its announcement. */
     private static final class Other {
         private boolean reads;
         private boolean isGreeted;

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * Decides what one node claims and holds. It has no threads, no I/O and no clock.
  *
  * <p>A grant alone permits nothing. The child starts after a <em>round</em>: a beat that this node sent after the grant, and
- * that a quorum of its view acknowledged. Each further round extends the hold by a lease. Without a quorum, the node's own
- * beat is a complete round. It then shows only that the node was not frozen.
+ * that a quorum of its view acknowledged. Each further round extends the hold by a lease. Without a quorum, the node's own beat
+ * is a complete round. Such a round shows only that the node was not frozen.
  *
  * <p>In a new view, the coordinator has to confirm a hold before rounds extend it again. An unconfirmed hold ends with its
  * lease.
@@ -235,7 +235,7 @@ final class Member {
         receivedGrants = 0;
         lastReport = 0;
         answeredReport = 0;
-        // One settle is the usual wait, and a slow member may report after another.
+        // Allows two settles: one for the usual wait, and one for a slow member's report.
         openBy = settings.hasQuorum() ? now.at() + 2 * settings.lease().settle() : NEVER;
         report(next, now);
         if (next.size() < settings.quorum()) {
@@ -304,7 +304,8 @@ final class Member {
 
     /**
      * The last messages of this node. With a quorum, all members need its goodbye. Without a quorum, only the coordinator needs
-     * it. A coordinator tells all members, since its channel may stay in the cluster and get new locks later.
+     * it. A coordinator always sends its goodbye to all members, since its channel may stay in the cluster and get a new lock
+     * service later.
      */
     List<Action> farewell() {
         if (view == null) {
@@ -507,7 +508,7 @@ final class Member {
         return closing && claims.held().isEmpty();
     }
 
-    /** {@code known} is the registry's record, if this node keeps it. */
+    /** {@code known} is the registry's record, if this node keeps the registry. */
     MemberStatus status(Optional<List<MemberStatus.Known>> known) {
         return new MemberStatus(
                 who,

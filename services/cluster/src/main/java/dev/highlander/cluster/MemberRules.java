@@ -60,7 +60,10 @@ class MemberRules {
         return new PossibleHolders(sinceOpenView, members);
     }
 
-    /** Rule 6: a goodbye clears the member that sends it, but not the members whose beats it may have acknowledged. */
+    /**
+     * Rule 6: after a goodbye, its sender is no longer a possible holder. Members whose beats it may have acknowledged still
+     * are.
+     */
     List<Peer> keptAfterGoodbye(PossibleHolders ofLeaver) {
         return ofLeaver.members();
     }
@@ -72,7 +75,7 @@ class MemberRules {
         VOID
     }
 
-    /** Rule 7: a message counts only in the view that it names. It waits for a view that is not installed yet. */
+    /** Rule 7: a message counts only in the view that it names. If that view is not installed yet, the message waits. */
     Timing timing(ClusterMessage message, @Nullable ViewId installed) {
         if (installed == null || message.view().number() > installed.number()) {
             return Timing.EARLY;

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Two terms of one key that ran at the same time on two sides of a split. Both nodes hear of it when the loser has stopped.
+ * Two terms of one key that ran at the same time on two sides of a split. Both nodes are notified when the loser has stopped.
  *
- * <p>The times come from the wall clocks of two nodes, so their difference adds to the result.
+ * <p>The times come from the wall clocks of two nodes, so any skew between those clocks distorts the length.
  *
  * @param key the key of both terms
  * @param winner the term that continued

@@ -9,7 +9,7 @@ record Peer(long high, long low) {
         return Long.toHexString(high) + Long.toHexString(low);
     }
 
-    /** Not generated, because the generated method takes long to link and is slow until it is compiled. */
+    /** Written by hand, because a record's generated method takes long to link and is slow until it is compiled. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Peer that && that.high == high && that.low == low;

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * Decides who gets each key in one view, on the coordinator of that view. It has no threads, no I/O and no clock.
  *
  * <p>Each view has a new registry, which knows nothing until the members have reported. A member that runs a child when it
- * reports keeps the key. A free key goes to the member whose report or claim came first in this view, as soon as the
- * registry is <em>open</em>. If several keys come free at once, members with fewer keys go first:
+ * reports keeps the key. A free key goes to the member whose report or claim came first in this view, but members with fewer
+ * keys go first if several keys become free at once. The registry grants keys only while it is <em>open</em>:
  *
  * <ul>
  *   <li>Without a quorum, it opens when all members have reported. It waits for a silent member no longer than a settle. By
@@ -208,7 +208,7 @@ final class Registry {
         highest.heard(change.highest());
         Reporter reporter = reporters.get(from);
         if (reporter == null) {
-            return; // Its report, which is still to come, includes the change.
+            return; // The member's report, which is still to come, includes the change.
         }
         for (Term term : change.releases()) {
             Occupant occupant = occupant(term.key(), from);
@@ -229,7 +229,10 @@ final class Registry {
         decide(now);
     }
 
-    /** The reporter is kept: on a user's channel, its member stays in the view and may get new locks. */
+    /**
+     * Drops the member's keys but keeps its reporter: on a user's channel, the member stays in the view and may open a new lock
+     * service.
+     */
     private void goodbye(Peer from, Moment now) {
         Reporter reporter = reporters.get(from);
         if (reporter != null) {
@@ -329,7 +332,7 @@ final class Registry {
         return shares;
     }
 
-    /** Sends grants again that the member still does not know of after a heartbeat. They were lost. */
+    /** Resends grants that the member has still not received after a heartbeat interval, because they count as lost. */
     private void repeatGrants(Peer from, Reporter reporter, Report report, Moment now) {
         if (!rules.isUnderWay(reporter.lastGrants, report.receivedGrants())
                 || now.at() - reporter.grantedAt < settings.lease().heartbeat()) {
@@ -448,7 +451,7 @@ final class Registry {
             return;
         }
         if (term.stage() == Stage.STARTING) {
-            return; // Another registry granted it, and its member will forget it.
+            return; // An earlier registry granted this term, and the member will drop it.
         }
         Standing standing = term.stage() == Stage.RUNNING ? Standing.CONFIRMED : Standing.ENDING;
         Occupant reported = new Occupant(from, term.token(), term.sinceMicros(), 0, standing);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** One key in the registry. After a split, several members may hold it. */
 final class RegistryEntry {
     enum Standing {
-        /** Its member has not reported this term yet. */
+        /** The holder has not reported this term as running yet. */
         GRANTED,
         CONFIRMED,
         /** The member has lost the key, but its child may still run. */
@@ -24,7 +24,10 @@ final class RegistryEntry {
     static final class Occupant {
         final Peer peer;
         final long token;
-        /** The time of the grant by the member's wall clock, in microseconds since 1970. */
+        /**
+         * The time of the grant, in microseconds since 1970. It is by the coordinator's wall clock for a grant of this view,
+         * and otherwise by the member's.
+         */
         final long sinceMicros;
         /** The number of the message that granted the term; zero if that was in another view. */
         final long grant;

@@ -32,8 +32,8 @@ class RegistryRules {
     }
 
     /**
-     * Rule 6: a key that nobody reports is granted one settle after a quorum has reported. By then the lease of an unknown holder
-     * has ended.
+     * Rule 6: a key that no member reports is granted one settle after a quorum has reported. By then the lease of an unknown
+     * holder has ended.
      */
     long settledAt(long quorateAt, long settle, long installedAt) {
         return quorateAt == NEVER ? NEVER : quorateAt + settle;
@@ -49,7 +49,8 @@ class RegistryRules {
     }
 
     /**
-     * Rule 6: the settle continues only in the next view by number. A member may have been elsewhere between other views.
+     * Rule 6: the settle continues only in the next view by number. After a gap in the numbers, a member may have been in
+     * another view meanwhile.
      */
     boolean continuesSettle(ViewId previous, ViewId next) {
         return next.number() == previous.number() + 1;
@@ -67,7 +68,7 @@ class RegistryRules {
         return !reportedLate.isEmpty();
     }
 
-    /** Rule 8: two holders with a quorum are a bug, and nobody knows which one is right. Both are stopped. */
+    /** Rule 8: two holders with a quorum are a bug, and the registry can't tell which holder is right. Both are stopped. */
     boolean letsOneOfTwoContinue(boolean hasQuorum) {
         return !hasQuorum;
     }
@@ -79,7 +80,7 @@ class RegistryRules {
         return reporters >= members;
     }
 
-    /** A node that has met no other waits for them before it grants itself anything. */
+    /** A node that has met no other node waits for other nodes before it grants itself anything. */
     long grantsFrom(long mayGrantAloneFrom, long installedAt) {
         return mayGrantAloneFrom;
     }

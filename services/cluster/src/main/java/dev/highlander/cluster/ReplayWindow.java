@@ -19,7 +19,7 @@ final class ReplayWindow {
 
     private static final class Heard {
         private long latest = -1;
-        /** The latest numbers that were heard, each modulo {@link #SPAN}. */
+        /** The latest numbers that were received, each modulo {@link #SPAN}. */
         private final BitSet recent = new BitSet(SPAN);
     }
 

@@ -24,8 +24,8 @@ import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts and authenticates whole messages, headers included. It drops every message that is not sealed with the same secret for
- * the same cluster. It stands right above the transport.
+ * Encrypts and authenticates whole messages, headers included. It drops every message that is not sealed with the same secret
+ * for the same cluster. It sits directly above the transport.
  *
  * <p>The cipher is AES-GCM with a 256-bit key. Eight bytes of each nonce are random for each process, and four are a counter.
  * When the counter is used up, the process draws another eight bytes. So no nonce occurs twice under a key.

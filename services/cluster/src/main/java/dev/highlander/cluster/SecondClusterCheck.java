@@ -15,15 +15,15 @@ import org.jgroups.util.MessageBatch;
 
 /**
  * Reports members of another cluster with the same name, if the two clusters have not merged in three times the time that a
- * merge takes. Each of them may run the same singletons.
+ * merge takes. Each cluster may run the same singletons.
  *
- * <p>The protocol stands right above the transport, or above the {@link Seal}.
+ * <p>The protocol sits directly above the transport, or above the {@link Seal}.
  */
 final class SecondClusterCheck extends Protocol {
     /** The first and the last message of a sender, without a long silence between them. */
     private record Heard(long firstAt, long lastAt) {}
 
-    /** Without a secret, anybody can send messages with any number of addresses. */
+    /** The most senders that are tracked. Without a secret, anybody can send messages from any number of addresses. */
     private static final int MOST = 1000;
 
     private final long patienceNanos;

@@ -9,14 +9,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the start of a registry's settle. The settle continues over successive views of one coordinator. Otherwise each node
+ * Tracks when a registry's settle began. The settle continues over successive views of one coordinator. Otherwise each node
  * that joins or crashes would restart it.
  *
- * <p>A member that has reported for each of these views was in no view between them. So it has acknowledged only members whose
- * holds this node knows. A report proves this even if it arrives after the end of its view.
+ * <p>A member that has reported for each of these views was in no other view between them. So it has acknowledged only members
+ * whose holds this node knows. A report proves this even if it arrives after the end of its view.
  */
 final class Settle {
-    /** A report that is later than this many views is ignored. */
+    /** A report is ignored if it arrives more than this many views late. */
     private static final int MOST_VIEWS = 8;
 
     private final RegistryRules rules;

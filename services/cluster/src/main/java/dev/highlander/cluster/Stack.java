@@ -34,10 +34,10 @@ final class Stack {
 
     private static final int FRAGMENT_BYTES = 60_000;
 
-    /** Messages often get lost while a view changes, so members ask for them soon. */
+    /** Messages often get lost while a view changes, so members request retransmission soon. */
     private static final int RESEND_MILLIS = 100;
 
-    /** The longest time that a merge waits for a member that does not answer. Nobody can join or leave meanwhile. */
+    /** The longest time that a merge waits for a member that does not answer. No node can join or leave meanwhile. */
     private static final long LONGEST_MERGE_MILLIS = 5000;
 
     private Stack() {}
@@ -109,10 +109,10 @@ final class Stack {
         tcp.setBindPort(port);
         tcp.setPortRange(range);
         tcp.setMaxLength(MOST_FRAME_BYTES);
-        tcp.tcpNodelay(true); // Messages are few, and others wait for them.
+        tcp.tcpNodelay(true); // Messages are few, and other nodes wait for them.
         tcp.setSockConnTimeout(500);
         tcp.setPeerAddrReadTimeout(300); // A silent connection keeps other connections waiting this long.
-        discovery.asyncDiscovery(true); // Otherwise it blocks the timer thread, which also sends heartbeats.
+        discovery.asyncDiscovery(true); // Otherwise discovery blocks the timer thread, which also sends heartbeats.
         return List.of(tcp, discovery, new DeathCheck());
     }
 

@@ -7,11 +7,11 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.util.MessageBatch;
 
 /**
- * Tells members that answer a merge request too late that this merge is over. Otherwise they wait for its end for seconds,
- * and refuse every other merge.
+ * Cancels a finished merge for members that answer its request too late. Otherwise they wait seconds for that merge to end, and
+ * refuse every other merge.
  *
  * <p>This happens when a member is unreachable during a merge, and receives the request after the network has healed. The
- * protocol stands right below {@link GMS}.
+ * protocol sits directly below {@link GMS}.
  */
 final class StaleMerges extends Protocol {
     @Override

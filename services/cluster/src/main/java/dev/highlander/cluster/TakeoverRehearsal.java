@@ -22,15 +22,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Lets one member take over a key from another one, without a network. A JVM loads and links code when it first runs.
- * Without the rehearsal, that would happen during the first takeover, while nobody runs the child.
+ * Lets one member take over a key from another one, without a network. A JVM loads and links code when it first runs. Without
+ * the rehearsal, that would happen during the first takeover, while no node runs the child.
  */
 final class TakeoverRehearsal {
     private static final AtomicBoolean DONE = new AtomicBoolean();
     private static final String NAME = "highlander-rehearsal";
     /** Delays the {@link ExclusionRehearsal} until most applications have started and most nodes have joined. */
     private static final long DELAY_NANOS = 3_000_000_000L;
-    /** Each kind of takeover runs once. Enough rounds for the JVM to compile the code would make each start more expensive. */
+    /** Each kind of takeover runs once. Repeating them until the JIT compiles the code would make each start more expensive. */
     private static final int TIMES = 2;
 
     /** The two members have exchanged all their messages after this many rounds. */

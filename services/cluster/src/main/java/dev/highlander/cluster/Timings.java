@@ -27,7 +27,7 @@ record Timings(
         return join.dividedBy(2);
     }
 
-    /** How long a node that has found nobody waits for others to find it. */
+    /** How long a node that has found no other node waits for others to find it. */
     Duration discovery() {
         return mergeMax.multipliedBy(2);
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * creator.
  */
 record ViewId(long number, Peer creator) {
-    /** Not generated, for the same reason as in {@link Peer}. */
+    /** Written by hand, for the same reason as in {@link Peer}. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ViewId that && that.number == number && that.creator.equals(creator);

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Keeps the texts of members for <em>visitors</em>, which are programs that are not members. Each visitor gets them when it asks again.
- * This class has no threads, no I/O and no clock.
+ * Buffers the texts of members for <em>visitors</em>, which are programs that are not members. Each visitor gets them when it
+ * asks again. This class has no threads, no I/O and no clock.
  */
 final class Visitors {
     /** A visitor that has not asked for this long is forgotten, as soon as any visitor asks. */
@@ -18,7 +18,7 @@ final class Visitors {
     private static final int MOST_VISITORS = 100;
     private static final int MOST_TEXTS = 1000;
 
-    /** {@code texts} have arrived since {@code askedAt}. */
+    /** A visitor, with the texts that have arrived since its last question at {@code askedAt}. */
     private record Visitor(String namespace, long askedAt, List<String> texts) {}
 
     private final Map<UUID, Visitor> visitors = new HashMap<>();

@@ -54,7 +54,7 @@ final class ClusterService implements LockService {
         return new ClusterService(name(url), builder, detection, url.isInUrl("secret"));
     }
 
-    /** Takes any name from the setting. In the URL, a name that looks like an address is a mistake. */
+    /** Returns the cluster's name. The setting may have any name, but a name in the URL must not look like an address. */
     private static String name(ServiceUrl url) {
         String inUrl = url.location().replaceAll("^//|/$", "");
         if (inUrl.matches(".*(:\\d+|[@&=]).*")) {
