@@ -5,7 +5,7 @@ module dev.highlander.postgres {
     requires transitive java.sql;
     requires transitive dev.highlander.jdbc;
     requires org.postgresql.jdbc;
-    requires static java.naming; // a supertype of the driver's data sources, where compiling looks it up
+    requires static java.naming; // the compiler needs a supertype of the driver's data sources
     requires static org.jspecify;
 
     exports dev.highlander.postgres;

@@ -42,8 +42,8 @@ public final class DatabaseUrl {
     /**
      * Reads {@code text}.
      *
-     * @param environment the variables that say what a URL of libpq's form leaves open, such as {@code PGHOST} and {@code
-     *     PGSSLMODE}
+     * @param environment the variables that supply settings missing from a libpq URL, such as {@code PGHOST} and
+     *     {@code PGSSLMODE}
      * @throws IllegalArgumentException as {@link #parse(String)}
      */
     public static DatabaseUrl parse(String text, Map<String, String> environment) {
@@ -86,8 +86,8 @@ public final class DatabaseUrl {
     }
 
     /**
-     * The file in which each connection looks for a password that nothing else gives; it need not exist. Empty for a JDBC
-     * URL, where the driver looks by itself.
+     * The file in which each connection looks up the password if no setting gives one. The file need not exist. Empty for a
+     * JDBC URL, because the driver then reads the file itself.
      */
     public Optional<Path> passwordFile() {
         return Optional.ofNullable(parsed.passwords()).map(PasswordFile::path);

@@ -172,7 +172,7 @@ final class KeyReader {
                         presence == null ? term(lock, backend).map(LedgerTerm::started) : presence.since()));
     }
 
-    /** The ledger's term of a holder that does not answer, if it belongs to that node. */
+    /** The ledger's last term of the lock, if it has not ended and belongs to the node of {@code backend}. */
     private Optional<LedgerTerm> term(LockId lock, Backend backend) {
         return Optional.ofNullable(terms.get(lock))
                 .filter(term -> term.outcome() == LedgerTerm.Outcome.HELD && isNamed(backend.node, term.node()));

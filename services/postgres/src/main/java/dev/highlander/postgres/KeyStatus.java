@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * The holder of a key, and the nodes that wait for it.
  *
- * @param key the key; of a text only its number, if the holder did not answer and nobody waits
+ * @param key the key. A text key appears as its number if the holder did not answer and no node waits
  * @param holder the holder, if there is one
  * @param state how the key is held
  * @param waiting the names of the nodes that wait for the key
@@ -20,11 +20,11 @@ public record KeyStatus(Key key, Optional<Holder> holder, State state, List<Stri
     public enum State {
         /** The holder says that it may run its child. */
         RUNNING,
-        /** The holder does not run its child yet, or stops it. */
+        /** The holder has not started its child yet, or is stopping it. */
         HELD,
         /** The holder does not answer. It is frozen, unreachable or busy. */
         SILENT,
-        /** Nodes wait for the key, and no node holds it. Another session may. */
+        /** Nodes wait for the key, and no node holds it. A session that is not a node may hold it. */
         WANTED
     }
 }

@@ -28,21 +28,21 @@ import java.util.function.Predicate;
  * Shows other nodes that this process lives. It listens, and answers challenges that only a process with its {@link
  * RunId} can answer. When connections to its address are refused, this process is dead.
  *
- * <p>So only the end of the process closes it. No other process gets its socket, neither by inheritance nor by sharing
- * the port. Java closes what a child would inherit. Native code that forks must do the same.
+ * <p>Only the end of the process may therefore close the socket. No other process may get the socket, by inheritance or by
+ * sharing the port. Java closes sockets that a child process would inherit. Native code that forks must do the same.
  *
  * <p>One daemon thread does all work, without blocking. It limits input from the network: 24 bytes at a time, a few
  * seconds to send them, a few hundred connections, and one remark for each peer that sends something else.
  */
 public final class Lifeline {
     /**
-     * The most connections. Beyond them, a new one replaces the oldest that has sent no challenge, or is closed at once.
-     * Neither can be taken for a death.
+     * The connection limit. At the limit, a new connection replaces the oldest one that has sent no challenge, or is closed
+     * at once. A peer can't mistake either case for the death of this process.
      */
     static final int CONNECTIONS = 256;
 
     static final int CONNECTIONS_OF_A_PEER = 32;
-    /** The most peers, and the most errors, that are reported. */
+    /** Limits the remarks: at most this many peers and this many errors are reported. */
     private static final int REMARKED = 64;
 
     private static final int BACKLOG = 128;
@@ -92,10 +92,10 @@ public final class Lifeline {
     /**
      * Listens until this process ends.
      *
-     * @param run the run as which the lifeline answers
+     * @param run the run id with which the lifeline answers
      * @param wanted the address; port 0 lets the system choose one
      * @param remarks gets sentences for the operator, on the thread that listens
-     * @throws IOException with the remedy, if nobody can listen there
+     * @throws IOException with the remedy, if this process can't listen at that address
      */
     public static Lifeline open(RunId run, ListenAddress wanted, Consumer<String> remarks) throws IOException {
         if (!wanted.isHere()) {
@@ -138,15 +138,15 @@ public final class Lifeline {
         return address;
     }
 
-    /** Returns the run as which this lifeline answers. */
+    /** Returns the run id with which this lifeline answers. */
     public RunId run() {
         return run;
     }
 
     /**
-     * Ends all connections in an orderly way, and answers nobody any more. Call this right before the process ends,
-     * when all its children are down. Otherwise the system could reset a connection with an unread question, and that
-     * proves nothing. The address refuses nobody until the process is gone.
+     * Ends all connections in an orderly way, and stops answering. Call this right before the process ends, when all its
+     * children are down. Otherwise the system could reset a connection with an unread challenge, and a reset proves no death.
+     * Connections to the address are not refused until the process is gone.
      */
     public void hangUp() throws InterruptedException {
         ending = true;

@@ -21,7 +21,7 @@ public record ListenAddress(InetAddress address, int port) {
     private static final Pattern V4 = Pattern.compile("([0-9]{1,3}(?:\\.[0-9]{1,3}){3}):([0-9]{1,5})");
     private static final Pattern V6 = Pattern.compile("\\[([0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*)]:([0-9]{1,5})");
 
-    /** @throws IllegalArgumentException with the remedy, if nodes could not rely on who answers there */
+    /** @throws IllegalArgumentException with the remedy, if the address does not identify one machine */
     public ListenAddress {
         if (address.isAnyLocalAddress()) {
             throw new IllegalArgumentException("Other nodes can't connect to " + address.getHostAddress()
@@ -55,7 +55,7 @@ public record ListenAddress(InetAddress address, int port) {
     /**
      * Converts a socket address.
      *
-     * @throws IllegalArgumentException with the remedy, if nodes could not rely on who answers there
+     * @throws IllegalArgumentException with the remedy, if the address does not identify one machine
      */
     public static ListenAddress of(InetSocketAddress address) {
         if (address.isUnresolved()) {

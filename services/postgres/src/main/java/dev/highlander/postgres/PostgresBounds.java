@@ -18,7 +18,8 @@ import java.util.Optional;
  * a failover behind a name, they do not include the time for which the JVM remembers the old address, 30 s by default.
  *
  * @param lease this node's lease
- * @param longest the longest lease of any node of the namespace: the same, unless there is a ledger, which has it
+ * @param longest the longest lease of any node of the namespace, as the ledger records it. Without a ledger, it equals
+ *     {@code lease}
  */
 public record PostgresBounds(Lease lease, Lease longest) {
     private static final long SECOND = 1_000_000_000L;
@@ -99,8 +100,8 @@ public record PostgresBounds(Lease lease, Lease longest) {
     }
 
     /**
-     * The takeover after no node could reach the server, counted from when it is reachable again. The longer of these sums
-     * comes first, then the settle:
+     * The takeover after no node could reach the server, counted from when it is reachable again. It takes the longer of
+     * these two sums, plus the settle:
      *
      * <pre>
      *   1.1   leases   the server ends the session that the holder has lost
@@ -159,12 +160,12 @@ public record PostgresBounds(Lease lease, Lease longest) {
         return lease.length();
     }
 
-    /** Statements a second of an idle node that runs a child. */
+    /** The statements per second that an idle node sends while it runs a child. */
     public double statementsPerSecondRunning() {
         return (double) SECOND / lease.heartbeat();
     }
 
-    /** Statements a second of an idle node that stands by. */
+    /** The statements per second that an idle standby sends. */
     public double statementsPerSecondStandingBy() {
         return (double) SECOND / Intervals.idleHeartbeat(lease) + (double) SECOND / Intervals.poll(lease);
     }

@@ -155,7 +155,7 @@ public final class PostgresLocks implements Locks {
         return session.checks.listen(listener);
     }
 
-    /** {@inheritDoc} They are notifications on the channel that all nodes of the namespace hear. */
+    /** {@inheritDoc} They are notifications on a channel to which all nodes of the namespace listen. */
     @Override
     public Optional<Messages> messages() {
         return Optional.of(session.messages);
@@ -184,8 +184,8 @@ public final class PostgresLocks implements Locks {
     }
 
     /**
-     * The number of other processes that run keys wanted here and prove that they live. The death of one of them is
-     * known at once. Zero unless this process {@linkplain Builder#listen listens}.
+     * The number of other processes that run keys wanted here and answer this node's challenges. This node learns at once
+     * when such a process dies. Zero unless this process {@linkplain Builder#listen listens}.
      */
     public int lifelines() {
         return session.answering();
@@ -198,8 +198,8 @@ public final class PostgresLocks implements Locks {
     /**
      * {@inheritDoc}
      *
-     * <p>Waits until the holds that were released have been given back to the server, but no longer than a lease: the
-     * server then finds out by itself.
+     * <p>Waits at most one lease until the released holds have been given back to the server. After that, the server ends the
+     * silent session and frees its locks.
      */
     @Override
     public void close() {
@@ -299,8 +299,8 @@ public final class PostgresLocks implements Locks {
         /**
          * Names this application. If another application claims a key of the same name in the same namespace, both log a warning
          * and have the problem {@code SHARED_KEY} in their {@link PostgresLocks#condition() condition}. Applications that are
-         * meant to share a key need the same name. Unless given, it is the main class or the jar that this JVM runs. If that is a
-         * launcher, such as {@code quarkus-run.jar}, it is the package of the class that calls {@link #connect}.
+         * meant to share a key need the same name. The default is the main class or the jar that this JVM runs. For a
+         * launcher, such as {@code quarkus-run.jar}, the default is the package of the class that calls {@link #connect}.
          */
         public Builder application(String name) {
             Objects.requireNonNull(name, "name");
@@ -332,10 +332,10 @@ public final class PostgresLocks implements Locks {
          * Makes this node keep the namespace's ledger, a table with a row for each term. Either all nodes of a
          * namespace keep it, or none does. A node of the other kind is refused.
          *
-         * <p>If the ledger shows that the earlier child is down, a node starts at once, even if it was not connected
-         * then. Tokens also grow over restored dumps and upgrades. Leases may differ, and there is a {@link
-         * PostgresLedger#history history}. A missing table is created if this role may do that. Otherwise, and before
-         * leases differ, let someone execute {@link PostgresLedger#schema}.
+         * <p>If the ledger shows that the earlier child is down, a node starts at once, even if it was not connected when
+         * that child stopped. Tokens keep growing across restored dumps and upgrades. Leases may differ, and there is a
+         * {@link PostgresLedger#history history}. The node creates a missing table if its role may. If it may not, or if
+         * nodes are to have different leases, have an administrator execute {@link PostgresLedger#schema} first.
          *
          * @see #ledger(String)
          */
@@ -356,10 +356,10 @@ public final class PostgresLocks implements Locks {
         }
 
         /**
-         * Makes each heartbeat wait for the standbys for which the server's commits wait. So a primary that is cut off
-         * from them confirms nothing any more. This only helps if every standby that may be promoted is among them. It
-         * is refused if {@code synchronous_standby_names} is empty. Each heartbeat costs a flush of the log on both
-         * sides, and while the standby is away, nobody holds a key.
+         * Makes each heartbeat wait for the server's synchronous standbys. A primary that is cut off from them then confirms
+         * no lock. This only helps if every standby that may be promoted is synchronous. The session is refused if
+         * {@code synchronous_standby_names} is empty. Each heartbeat costs a log flush on the primary and the standby. While
+         * the standby is unavailable, no node holds a key.
          */
         public Builder synchronousHeartbeats() {
             synchronousHeartbeats = true;
@@ -373,14 +373,15 @@ public final class PostgresLocks implements Locks {
         }
 
         /**
-         * Makes this process listen until it ends, and ask others that listen. So other nodes know at once when it is
-         * dead, and do not wait for its lease. This is off by default. Give a literal address of this machine, at which
-         * other nodes reach it directly. Certificates of death are false if something between them stands for several
-         * machines, translates addresses or refuses connections on behalf of others. Port 0 lets the system choose.
-         * Only tasks and services of this process are covered, not commands, and not trees, which may start commands.
+         * Makes this process answer challenges at {@code address} until it ends, and challenge other nodes that listen. Those
+         * nodes then know at once when this process is dead, and do not wait for its lease. This is off by default. Give a
+         * literal address of this machine, at which other nodes reach it directly. Port 0 lets the system choose.
+         * Certificates of death can be false if a device between the nodes stands for several machines, translates addresses
+         * or refuses connections on behalf of others. Only tasks and services of this process are covered. Commands are not,
+         * nor are trees, which may start commands.
          *
-         * @throws IllegalArgumentException with the remedy, if nodes could not rely on who answers there, or on Windows
-         * @throws IllegalStateException with the remedy, if nobody can listen there
+         * @throws IllegalArgumentException with the remedy, if the address does not identify one machine, or on Windows
+         * @throws IllegalStateException with the remedy, if this process can't listen at that address
          */
         public Builder listen(InetSocketAddress address) {
             Lifeline lifeline = ProcessLifelines.at(ListenAddress.of(Objects.requireNonNull(address, "address")));

@@ -49,7 +49,7 @@ public final class PostgresMessages {
     }
 
     /**
-     * Connects, and lets {@code visit} send and hear messages. Blocks.
+     * Connects, and lets {@code visit} send and receive messages. Blocks.
      *
      * @throws UnavailableException if the server can't be asked
      */
@@ -86,7 +86,7 @@ public final class PostgresMessages {
                 }
             }
         } catch (SQLException e) {
-            // Texts may get lost, and the visitor hears no answer.
+            // Delivery of texts is not guaranteed. The caller simply gets no answer.
         }
     }
 

@@ -56,7 +56,7 @@ public final class PostgresNotes implements Notes {
         return with(LedgerNotes::read);
     }
 
-    /** Tells {@code listener} the present notes, once, before this returns. */
+    /** Passes the current notes to {@code listener} once, before this method returns. */
     @Override
     public Subscription listen(Consumer<Map<String, String>> listener) {
         listener.accept(read().orElse(Map.of()));

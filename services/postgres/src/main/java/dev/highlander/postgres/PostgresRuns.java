@@ -47,7 +47,7 @@ public final class PostgresRuns {
      * @param began when it began
      * @param ended when it ended
      * @param status its exit status, if it had one
-     * @param succeeded whether it ended by itself, and well
+     * @param succeeded whether it ended successfully without being stopped
      */
     public record Run(
             Key key, long token, String node, Instant began, Instant ended, OptionalInt status, boolean succeeded) {}
@@ -183,7 +183,10 @@ public final class PostgresRuns {
         return Query.within(Query.VISITOR_LOCK_MILLIS, sql);
     }
 
-    /** The table is missing if only nodes of an earlier version have connected, or if they may not create it. */
+    /**
+     * Gives {@code work} the table of runs, and tries to create it if it is missing. It is missing if only nodes of an
+     * earlier version have connected, or if the nodes may not create it.
+     */
     private <T> T with(Work<T> work) {
         return besideLedger((connection, ledger) -> {
             LedgerTable table = SideTables.RUNS.in(ledger.schema());

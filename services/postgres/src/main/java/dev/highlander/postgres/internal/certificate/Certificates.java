@@ -20,13 +20,12 @@ import org.jspecify.annotations.Nullable;
  * Decides which runs of other processes are certainly dead. Events of connections and the time go in, actions come out.
  * It has no threads and no I/O. Times are in nanoseconds, of a clock that also counts suspended time.
  *
- * <p>A run is dead if a connection was refused at the literal address at which that run answered a challenge. That
- * challenge was sent no longer than a lease ago. Only the end of its process closes its listener.
+ * <p>A run is dead if a connection was refused at the literal address at which that run answered a challenge. The challenge
+ * must have been sent at most a lease ago. A refusal counts because a listener closes only when its process ends.
  *
- * <p>In addition, the connection on which it answered must have come to an orderly end, with no answer since. The
- * kernel of a dying process closes its connections. Nobody else can do that without knowing the positions in their
- * streams. If a firewall begins to refuse, or another machine takes over the address, open connections end by a reset,
- * if at all.
+ * <p>In addition, the connection on which the run answered must have come to an orderly end, with no answer since. The kernel
+ * of a dying process closes its connections. No third party can do that without knowing the TCP sequence numbers. If a
+ * firewall begins to refuse, or another machine takes over the address, open connections end by a reset, if at all.
  *
  * <p>After the end of a connection, however it comes, the address is dialled again. A reset, a timeout, an unreachable
  * address, the answer of another run, or an address at which nobody has answered yet prove nothing.
@@ -276,7 +275,7 @@ public class Certificates {
             answers(line);
             line.wakeAt = line.askedAt + lease / 5;
         } else {
-            line.answered = false; // another process has the address, or stands between
+            line.answered = false; // another process has the address, or a proxy is in between
             failed(line, now);
         }
     }
@@ -320,8 +319,8 @@ public class Certificates {
     }
 
     /**
-     * The pause before the next dial, which is short if the process seems to be dying. The kernel of a dying process
-     * closes connections first and listeners later, and resets connections that come between.
+     * The pause before the next dial, which is short if the process seems to be dying. The kernel of a dying process closes
+     * its connections before its listeners, and resets new connections that arrive in between.
      */
     private long pauseOf(Line line) {
         if (!line.ended) {

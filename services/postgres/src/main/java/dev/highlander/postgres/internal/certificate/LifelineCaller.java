@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that asks other processes whether they live. It carries out the actions of {@link Certificates}, without
- * blocking. Each process takes one connection, whatever the number of its keys.
+ * The thread that asks other processes whether they are alive. It carries out the actions of {@link Certificates}, without
+ * blocking. It uses one connection for each watched process, however many keys that process runs.
  */
 public final class LifelineCaller {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
@@ -61,7 +61,10 @@ public final class LifelineCaller {
     private volatile boolean closed;
     private volatile int answering;
 
-    /** {@code hungUp} gets each run that may be dead, and {@code certified} each run that is, both on this thread. */
+    /**
+     * {@code hungUp} gets each run that may be dead, and {@code certified} each run that is certainly dead. This thread calls
+     * both.
+     */
     public LifelineCaller(String node, Lease lease, Time time, Consumer<RunId> hungUp, Consumer<RunId> certified) {
         this.node = node;
         this.time = time;
@@ -83,7 +86,7 @@ public final class LifelineCaller {
         return nonce;
     }
 
-    /** Replaces the runs that are asked. May be called from any thread. */
+    /** Replaces the set of watched runs. May be called from any thread. */
     public void watch(Set<Announcement> names) {
         inbox.add(() -> on(new Event.Watch(names)));
         selector.wakeup();
@@ -231,14 +234,14 @@ public final class LifelineCaller {
             return;
         }
         try {
-            // A socket takes so few bytes at once, unless the connection is broken.
+            // A working socket accepts these few bytes in one write, so a short write means a broken connection.
             if (call.channel.write(ByteBuffer.wrap(challenge.bytes())) < LifelineProof.CHALLENGE) {
                 hangUp(call.number);
                 on(new Event.Failed(call.number));
             }
         } catch (IOException e) {
-            // Nobody can tell how the connection ended: after it has reported a reset once, Linux reports an end of
-            // stream.
+            // Count this as a reset. A later read can't tell, because Linux reports a reset only once and then an end
+            // of stream.
             end(call, false);
         }
     }

@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The messages on a lifeline: a challenge of 24 bytes, of which eight are always the same, and an answer of 32 bytes.
- * Only the process with the right run id can give it.
+ * Only the process with the right run id can compute the answer.
  *
  * <p>The answer contains both addresses of the connection, as each side sees them. So no answer is right if something
  * between them translates addresses or makes a second connection.

@@ -10,11 +10,11 @@ public final class LifelineVisitor {
     /** How long a whole challenge may take. */
     static final long PATIENCE_NANOS = 10_000_000_000L;
     /**
-     * How long a standby may be silent between two challenges. It comes again within its lease, however long that is. A
-     * connection that ends earlier could be taken for the death of this process.
+     * How long a standby may be silent between two challenges. A standby asks again within its lease, so this is the longest
+     * possible lease. The standby could mistake an earlier close for the death of this process.
      */
     static final long IDLE_NANOS = Lease.MAX.toNanos();
-    /** A standby asks a few times a lease. */
+    /** The rate limit of one connection. A standby sends only a few challenges in each lease. */
     public static final int CHALLENGES_A_SECOND = 50;
 
     private static final long SECOND = 1_000_000_000L;

@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a refused connection from one that failed for another reason. Java has one exception for both, with a message
- * of the operating system in its language. So this class makes one refused connection, and remembers the message.
+ * Tells a refused connection from one that failed for another reason. Java throws the same exception for both, and the
+ * operating system translates its message. So this class provokes one refusal and remembers the message.
  */
 final class OsRefusal {
     private static final int TRIES = 5;
@@ -34,7 +34,7 @@ final class OsRefusal {
         for (int i = 0; i < TRIES; i++) {
             try {
                 int port;
-                try (Socket was = new Socket()) { // A listener could live on in a process that is being started.
+                try (Socket was = new Socket()) { // not a listener: a forked process could keep that open
                     was.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                     port = was.getLocalPort();
                 }

@@ -25,6 +25,6 @@ public sealed interface Action {
     /** Closes the socket, because the session is not reliable any more. */
     record Distrust(Problem why) implements Action {}
 
-    /** Replaces the processes that are asked whether they live. They were the last to run keys that are wanted here. */
+    /** Replaces the set of watched processes: those that last ran the keys that this node wants. */
     record Watch(Set<Announcement> runners) implements Action {}
 }

@@ -6,15 +6,15 @@ import java.util.Collection;
  * A number that stands for a set of locks, which the server computes the same way: the sum of a hash of each lock. It guards
  * against accidents, not against forgery.
  *
- * <p>The hash is {@code hashint8extended(objid, (classid << 2) | objsubid)} without its last 24 bits, so that the sum has
- * room. It can't change between versions of the server, because partitions of tables depend on it.
+ * <p>The hash is {@code hashint8extended(objid, (classid << 2) | objsubid)} without its last 24 bits, so that the sum does
+ * not overflow. The function can't change between server versions, because hash partitioning depends on it.
  */
 final class Digest {
     private static final int START = 0x9e3779b9 + Integer.BYTES + 3_923_095;
 
     private Digest() {}
 
-    /** {@code locks} has each lock once. */
+    /** {@code locks} must not contain duplicates. */
     static String of(Collection<LockId> locks) {
         long sum = 0;
         for (LockId lock : locks) {

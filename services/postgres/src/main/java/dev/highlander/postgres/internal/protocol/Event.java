@@ -22,7 +22,7 @@ public sealed interface Event {
     /** A session has passed its admission. {@code ceiling} is the longest lease of its ledger, or null without a ledger. */
     record Connected(int backend, @Nullable Lease ceiling) implements Event {}
 
-    /** The session is over, and its socket is closed. */
+    /** The session has ended, and its socket is closed. */
     record Disconnected(Loss why) implements Event {}
 
     /** A notification has arrived from the backend {@code sender}. */

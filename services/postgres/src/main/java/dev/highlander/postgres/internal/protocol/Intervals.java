@@ -12,7 +12,7 @@ public final class Intervals {
 
     public static final long LONGEST_RETRY_NANOS = SECOND;
 
-    /** The pause after a refusal that somebody has to fix first. */
+    /** The pause after a refusal whose cause an operator has to fix. */
     public static final long REFUSED_RETRY_NANOS = 5 * SECOND;
 
     /** Repeated work comes up to half of its interval earlier or later, so that nodes do not work in step. */

@@ -10,31 +10,31 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The last message about each lock, as heard on one session without a gap. */
+/** The last message about each lock that one session has received while it listened without interruption. */
 final class LastHeard {
     /** The most locks that are remembered. Missing evidence only costs a settle. */
     static final int MEMORY = 1 << 17;
 
     private final Map<LockId, Said> heard = new HashMap<>();
     private @Nullable Said latest;
-    /** The announced runs of keys that are wanted here, and how many of them each runs. */
+    /** For each announced process, the number of keys that it runs and this node wants. */
     private final Map<Announcement, Integer> runners = new HashMap<>();
 
     private boolean runnersChanged;
 
     /**
-     * A {@code run} or a {@code clean}.
+     * A {@code run} or {@code clean} message.
      *
      * @param clean whether the child is down
      * @param backend the backend that sent the message
-     * @param by the process that runs the child, if it can be asked whether it lives
+     * @param by the process that runs the child, if it has a lifeline
      */
     record Said(
             boolean clean,
             int backend,
             long token,
             @Nullable Announcement by) {
-        /** Whether {@code other} says the same. */
+        /** Whether {@code other} has the same content. */
         boolean says(@Nullable Said other) {
             return other != null
                     && clean == other.clean
@@ -67,7 +67,7 @@ final class LastHeard {
         return heard.get(lock);
     }
 
-    /** The run that was named in the last {@code run} of a lock, if nothing was said after it. */
+    /** The process named in the lock's last message, if that is a {@code run} that names one. Otherwise null. */
     @Nullable
     RunId lastProcess(LockId lock) {
         Said last = heard.get(lock);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param end how it ended
  * @param lease the lease of its node
- * @param written the history in which its start was written. An end in another history does not count
+ * @param written the server history in which the term's start was written. An end in another history does not count
  */
 public record LedgerRow(LedgerTerm.Outcome end, Lease lease, Lineage written) {
     /** Reads the column {@code how}. */

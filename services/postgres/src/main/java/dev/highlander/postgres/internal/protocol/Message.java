@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 public sealed interface Message {
-    /** Separates earlier messages from later ones, for its sender. */
+    /** A marker that a session sends to itself. When it arrives, the session has received all earlier messages. */
     record Mark(long number) implements Message {}
 
     /**
-     * The child of this term runs or is about to start. {@code by} runs it, if that process can be asked whether it
-     * lives.
+     * The child of this term runs or is about to start. {@code by} names the process that runs it, if that process has a
+     * lifeline.
      */
     record Run(
             LockId lock,

@@ -19,10 +19,9 @@ public enum Phase {
     /** The child may run. */
     STARTABLE,
     /**
-     * The lock is being given back. If its term has begun, the child has stopped, and the same statement says {@code
-     * clean}.
+     * The lock is being given back. If its term has begun, the child has stopped, and the same statement sends {@code clean}.
      */
     UNLOCKING,
-    /** The session is over. The hold only waits for its claimant to release it. */
+    /** The session has ended. The hold only waits for its claimant to release it. */
     GONE
 }

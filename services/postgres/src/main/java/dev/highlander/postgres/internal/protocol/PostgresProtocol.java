@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * Decides about all keys of one node on one Postgres session. Events and the time go in, actions come out.
  * It has no threads, no I/O and no clock.
  *
- * <p>A granted lock does not permit a start yet. The server may have taken it from a holder that does not know. So the
- * new holder waits until the lease of the old one has certainly ended. This is the <em>settle</em>. It is skipped if
- * the last message about the lock before the grant was {@code clean}, heard on a LISTEN without a gap. Then the old
- * child was down before the lock was given back. The ledger can show the same. {@link PostgresRules} has the rules that
- * safety rests on.
+ * <p>A granted lock does not permit a start yet. The server may have taken the lock from a holder that has not noticed. So
+ * the new holder waits until the old holder's lease has certainly ended. This is the <em>settle</em>. It is skipped if the
+ * last message about the lock before the grant was {@code clean}, received on an uninterrupted LISTEN. Then the old child was
+ * down before the lock was given back. The ledger can prove the same. {@link PostgresRules} has the rules that safety rests
+ * on.
  *
  * <p>One request is under way at a time. The runner reports {@link Event.Ready}, executes the request, and reports its
  * reply. Only then does it report the notifications that came with the reply, because the reply names the mark to listen
@@ -57,7 +57,7 @@ public class PostgresProtocol {
     /** The phases before a term in which no request is under way for the lock. */
     private static final Set<Phase> BEFORE_TERM = Set.of(Phase.GRANTED, Phase.HEARD, Phase.SETTLING);
 
-    /** The claims of this node for one lock, the next one first, and the hold of one of them. */
+    /** This node's claims for one lock, in the order in which they are served, and the current hold, if any. */
     private static final class Contest {
         private final LockId lock;
         /**
@@ -98,15 +98,15 @@ public class PostgresProtocol {
     private final Set<RunId> certified = new HashSet<>();
     private @Nullable Supplier<@Nullable Announcement> announcement;
     private boolean asks;
-    /** The last hold that was announced to nodes that asked; NEVER while nobody asks. */
+    /** The last hold that was announced again in answer to an {@code ask}; NEVER if no answer is pending. */
     private long toldUpTo = NEVER;
 
     private long lastHold;
-    /** The number of the mark that must be heard before the latest grants are judged; 0 if there is none. */
+    /** The number of the mark that must arrive before the latest grants are checked for evidence; 0 if there is none. */
     private long markDue;
 
     private long markBy;
-    /** The greatest token that this session has heard from others for keys wanted here. */
+    /** The greatest token that other nodes have announced to this session for keys that this node wants. */
     private long latestToken;
 
     private int backend;
@@ -139,9 +139,9 @@ public class PostgresProtocol {
     }
 
     /**
-     * Makes each {@code run} name a process that can be asked whether it lives. Call this before the first connection.
+     * Makes each {@code run} message name a process that has a lifeline. Call this before the first connection.
      *
-     * @param by gives the process that runs children here at the moment; null if it can't be asked
+     * @param by gives the process that currently runs this node's children, or null if that process has no lifeline
      */
     public void announcing(Supplier<@Nullable Announcement> by) {
         announcement = by;
@@ -233,7 +233,7 @@ public class PostgresProtocol {
         return closing && tenures.isEmpty();
     }
 
-    /** The standing of this session for a lock that is wanted or held here. */
+    /** Whether this session waits for the lock, holds it or runs its child. The lock must be wanted or held here. */
     public Standing standing(LockId lock) {
         Phase phase = phase(lock);
         if (phase == null || phase == Phase.GONE) {
@@ -253,8 +253,8 @@ public class PostgresProtocol {
     }
 
     /**
-     * Returns the token of the term in which the backend {@code holder} runs the lock's child, if this session has heard
-     * of it.
+     * Returns the token of the term in which the backend {@code holder} runs the lock's child, if this session has received
+     * that term's {@code run}.
      */
     public OptionalLong tokenHeard(LockId lock, int holder) {
         return lastHeard.token(lock, holder);
@@ -281,7 +281,7 @@ public class PostgresProtocol {
         tries.allAt(now);
     }
 
-    /** The session is over. Its socket is closed, or will be at once. */
+    /** The session has ended. Its socket is closed, or is about to be. */
     private void disconnected(Loss why) {
         if (!connected) {
             return;
@@ -373,13 +373,13 @@ public class PostgresProtocol {
                 now);
     }
 
-    /** The run that was named in the last {@code run} of a lock, if nothing was said after it. */
+    /** The process named in the lock's last message, if that is a {@code run} that names one. Otherwise null. */
     @Nullable
     RunId lastProcess(LockId lock) {
         return lastHeard.lastProcess(lock);
     }
 
-    /** All messages from before the latest grants have been heard. */
+    /** The mark has arrived, so this session has received all messages from before the latest grants. */
     private void marked(long now) {
         markDue = 0;
         for (Tenure held : tenures.in(Phase.GRANTED)) {
@@ -481,7 +481,7 @@ public class PostgresProtocol {
         return nextTry(batch, now);
     }
 
-    /** Every term says {@code run} before its child starts, so the last message about a lock names the latest token. */
+    /** Every term sends {@code run} before its child starts, so the last message about a lock names the latest token. */
     private long latestTokenOf(List<Tenure> some) {
         long latest = 0;
         for (Tenure held : some) {
@@ -492,8 +492,9 @@ public class PostgresProtocol {
     }
 
     /**
-     * If {@code last}, announces the children that may outlive this process, otherwise the others. The {@code run} of the
-     * former names no process, because its death would not prove theirs.
+     * Announces the children that may outlive this process if {@code last} is true, and all other children if it is false. A
+     * child that may outlive this process is announced without a process, because the process's death would not prove that
+     * the child is dead.
      */
     private Request run(boolean last) {
         Announcement by = announcement == null || last ? null : announcement.get();
@@ -524,7 +525,7 @@ public class PostgresProtocol {
         return locks.isEmpty() ? null : new Request.Try(locks);
     }
 
-    /** Whether a claimant of this node wants the lock, and none has it. */
+    /** Whether this node wants the lock and does not hold it. */
     private boolean isOpen(LockId lock) {
         Contest contest = contests.get(lock);
         return contest != null && contest.held == null;
@@ -587,7 +588,7 @@ public class PostgresProtocol {
         }
     }
 
-    /** The server has done nothing of the request, so it is repeated later. */
+    /** The server carried out no part of the request, so the request is repeated later. */
     private void notNow(Request request, long now) {
         hindered = true;
         if (request instanceof Request.Read) {
@@ -657,7 +658,10 @@ public class PostgresProtocol {
         }
     }
 
-    /** These locks stay granted, so that the other lock service does not take their keys again. The others begin at once. */
+    /**
+     * Delays the terms of {@code locks} by a poll; the other terms begin at once. The delayed locks stay granted, so that the
+     * other lock service does not take their keys again.
+     */
     private void postpone(Set<LockId> locks, long now) {
         for (Tenure held : tenures.in(Phase.BEGINNING)) {
             tenures.become(held, Phase.SETTLING);

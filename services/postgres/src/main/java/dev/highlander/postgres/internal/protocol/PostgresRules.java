@@ -10,15 +10,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The safety rules of locks on Postgres, numbered as in {@code proof/spec/README.md}. Their other parts are the order of
- * the {@linkplain Phase phases}, the conditions of the statements in {@code Sql} and {@code LedgerSql}, and {@code
- * Admission}.
+ * The safety rules of locks on Postgres, numbered as in {@code proof/spec/README.md}. The rules also rely on the order of the
+ * {@linkplain Phase phases}, on the conditions of the statements in {@code Sql} and {@code LedgerSql}, and on
+ * {@code Admission}.
  *
  * <p>Each method depends on its arguments alone. Tests override one at a time, and the simulation or the exploration must
  * then find two running copies. Some parameters exist only for these mutants.
  */
 public class PostgresRules {
-    /** Rule 1: a grant is judged only after this session has heard the mark that it sent with the grant. */
+    /** Rule 1: a grant is checked for evidence only after this session has received the mark that it sent with the grant. */
     boolean isOwnMark(int sender, int ownBackend) {
         return sender == ownBackend;
     }
@@ -36,7 +36,7 @@ public class PostgresRules {
         return last != null && last.clean();
     }
 
-    /** Rule 1: evidence ends with its session, because nobody listens between two sessions. */
+    /** Rule 1: evidence ends with its session, because this node misses all messages between two sessions. */
     boolean evidenceOutlivesSession() {
         return false;
     }
@@ -55,17 +55,17 @@ public class PostgresRules {
         return phase == Phase.BEGUN || phase == Phase.STARTABLE;
     }
 
-    /** Rule 4: a statement acts only on locks that this session holds. A lock that it leaves out is lost. */
+    /** Rule 4: a statement acts only on locks that this session holds. A lock that is missing from the reply is lost. */
     boolean holdsAll(Collection<LockId> asked, Set<LockId> done) {
         return done.containsAll(asked);
     }
 
-    /** Rule 5: the settle counts from the receipt of the grant. Nobody knows when the server took the lock. */
+    /** Rule 5: the settle counts from the receipt of the grant, because the node can't know when the server granted the lock. */
     long settlesFrom(Sent sent, long receivedAt) {
         return receivedAt;
     }
 
-    /** Rule 6: trust counts from the sending of a try or a check. Nobody knows when the server executed it. */
+    /** Rule 6: trust counts from the sending of a try or a check, because the node can't know when the server executed it. */
     Sent trustedFrom(Sent sent, long receivedAt) {
         return sent;
     }
@@ -98,7 +98,7 @@ public class PostgresRules {
     }
 
     /**
-     * Rule 7: a session opens its namespace after a settle of the longest lease. By then, every child is down that was
+     * Rule 7: a session opens its namespace after a settle of the longest lease. By then, no child still runs that was
      * started without the ledger or in an earlier history of the server.
      */
     long opensAt(Lease ceiling, long connectedAt) {

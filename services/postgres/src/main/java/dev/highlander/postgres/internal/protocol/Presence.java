@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's answer about one key, for programs that ask.
+ * A node's answer about one key to a {@code who} message.
  *
  * @param lock the key's lock
  * @param key the key
@@ -19,7 +19,7 @@ public record Presence(LockId lock, Key key, Standing standing, OptionalLong tok
     public enum Standing {
         /** The node waits for the key. */
         WAITING,
-        /** The node holds the key, and does not run its child yet or any more. */
+        /** The node holds the key, but has not started its child yet or no longer runs it. */
         HOLDING,
         /** The node may run the child. */
         RUNNING

@@ -26,8 +26,8 @@ public sealed interface Reply {
     record Read(LedgerView ledger) implements Reply {}
 
     /**
-     * The server has done nothing, because it has no room or a lock is in the way. Tries, beats, cleans and unlocks never
-     * get this reply.
+     * The server did nothing, because a resource such as its lock table is exhausted, or a wait for a lock timed out. Tries,
+     * beats, cleans and unlocks never get this reply.
      */
     record NotNow() implements Reply {}
 

@@ -44,7 +44,7 @@ public sealed interface Request {
 
     /**
      * Sends {@code clean} and {@code free} for each of these terms whose lock this session holds, and gives the lock back.
-     * Nobody else can take the lock before both messages are sent.
+     * No other session can take the lock before both messages are sent.
      */
     record Clean(List<Term> terms) implements Request {
         @Override

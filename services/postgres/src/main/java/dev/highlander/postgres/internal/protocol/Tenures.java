@@ -35,7 +35,7 @@ final class Tenures {
         Announcement by;
 
         long token;
-        /** Whether the claimant has been told of the grant. */
+        /** Whether the claimant has been notified of the grant. */
         boolean told;
 
         private Phase phase = Phase.GRANTED;
@@ -122,12 +122,12 @@ final class Tenures {
         return byPhase(phase);
     }
 
-    /** Returns the first {@code most} tenures that are in the phase and fit. */
+    /** Returns the first {@code most} tenures that are in the phase and match {@code fits}. */
     List<Tenure> in(Phase phase, int most, Predicate<Tenure> fits) {
         return first(byPhase(phase), most, fits);
     }
 
-    /** Returns the first {@code most} tenures that were given up and fit. */
+    /** Returns the first {@code most} tenures that were given up and match {@code fits}. */
     List<Tenure> givenUp(int most, Predicate<Tenure> fits) {
         return first(givenUp, most, fits);
     }

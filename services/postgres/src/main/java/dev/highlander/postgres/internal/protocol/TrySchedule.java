@@ -13,7 +13,10 @@ import java.util.function.Predicate;
 final class TrySchedule {
     /** The first interval between two tries of a lock that may come free. It grows by a quarter each time. */
     private static final long FIRST_LOOK_NANOS = 1_000_000;
-    /** By then, the next holder has usually said {@code run}, and the second try is not needed. */
+    /**
+     * The delay before a freed lock is tried again. By then, the next holder has usually sent {@code run}, which cancels the
+     * try.
+     */
     private static final long SECOND_TRY_NANOS = 10_000_000;
 
     private final Lease lease;
@@ -23,7 +26,7 @@ final class TrySchedule {
     private final Set<LockId> freedSoon = new LinkedHashSet<>();
     private long lookAt = Long.MAX_VALUE;
     private long nextLook;
-    /** Whether all locks were tried since the last look. */
+    /** Whether all locks in {@code freedSoon} were queued for a try since the last {@code look}. */
     private boolean triedAll;
 
     /** {@code random} gives numbers in [0, 1). */
@@ -87,8 +90,8 @@ final class TrySchedule {
     }
 
     /**
-     * Returns the locks to try now, out of all {@code wanted} ones. {@code isOpen} tells whether nobody here has a
-     * lock.
+     * Returns the locks to try now, out of all {@code wanted} ones. {@code isOpen} tells whether this node wants a lock and
+     * does not hold it.
      */
     List<LockId> next(Set<LockId> wanted, Predicate<LockId> isOpen, int most, long now) {
         if (now >= pollAt) {

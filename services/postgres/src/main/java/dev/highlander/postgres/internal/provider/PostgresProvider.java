@@ -16,7 +16,10 @@ public final class PostgresProvider implements LockServiceProvider {
         return "postgres";
     }
 
-    /** Also accepts forms that are refused later, such as R2DBC's or a whole command of psql, because that refusal says more. */
+    /**
+     * Also accepts forms that the parser refuses later, such as R2DBC URLs or a whole psql command. The parser's error is
+     * more helpful.
+     */
     @Override
     public boolean accepts(String url) {
         return Pattern.compile(

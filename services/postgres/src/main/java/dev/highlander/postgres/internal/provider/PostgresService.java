@@ -53,7 +53,7 @@ public record PostgresService(
         return new PostgresService(given.namespace(), url, settings, hasSecret, null);
     }
 
-    /** Returns a copy for a command line, which may have found a password and have a guard that listens. */
+    /** Returns a copy for the command line, which may have added a password to the URL and may have a guard that listens. */
     public PostgresService with(DatabaseUrl complete, @Nullable Supplier<@Nullable Announcement> listening) {
         return new PostgresService(namespace, complete, settings, urlHasSecret, listening);
     }

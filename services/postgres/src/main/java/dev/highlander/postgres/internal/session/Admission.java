@@ -29,7 +29,10 @@ public final class Admission {
     private final SessionSettings settings;
     private final PoolerCheck poolerCheck;
 
-    /** {@code poolerCheck} runs if the session's backend is not the one to which the driver has logged in. */
+    /**
+     * {@code poolerCheck} runs if the session's backend differs from the one that the driver logged in to, which suggests a
+     * pooler.
+     */
     Admission(Connection connection, SessionSettings settings, PoolerCheck poolerCheck) {
         this.connection = connection;
         this.settings = settings;
@@ -63,7 +66,7 @@ public final class Admission {
         return new Admitted(backend, timeline, access);
     }
 
-    /** Refuses other databases that speak the protocol of Postgres. Their locks may exclude nobody. */
+    /** Refuses other databases that speak the protocol of Postgres. Their advisory locks may not be exclusive. */
     private void refuseOthers() throws SQLException, RefusedException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("select pg_catalog.version()")) {
@@ -88,8 +91,8 @@ public final class Admission {
     }
 
     /**
-     * Makes the server end the session after a silence of {@code planned} and a default lease. A session behind a pooler
-     * is left alone, because the setting might reach other clients.
+     * Makes the server end the session after it has been idle for {@code planned} plus a default lease. A session behind a
+     * pooler is left alone, because the setting might reach other clients.
      */
     public static void limitSilence(Connection connection, Duration planned) throws SQLException {
         long millis =
@@ -99,8 +102,8 @@ public final class Admission {
     }
 
     public static void listen(Statement statement, String channel) throws SQLException {
-        // This drops notifications that nobody reads any more. Otherwise older servers, such as 14.20 and 17.7, refuse
-        // to listen (58P01) if the transaction of one of them is frozen.
+        // This call drops notifications that no session still needs. Without it, older servers such as 14.20 and 17.7
+        // fail the LISTEN (58P01) if the transaction of a queued notification has been frozen.
         statement.execute("select pg_notification_queue_usage()");
         statement.execute("listen \"" + channel + "\"");
     }
@@ -156,7 +159,7 @@ public final class Admission {
     private void applySettings() throws SQLException, RefusedException {
         Lease lease = settings.lease();
         Map<String, String> needed = ServerSettings.needed(lease);
-        // Only a warning tells of a cancelled wait for a standby. Lower levels say nothing about the result.
+        // The server reports a cancelled wait for a standby only as a warning. Lower levels don't affect results.
         needed.put("client_min_messages", "warning");
         Query.one(connection, Sql.LIMIT_SILENCE, Long.toString(Intervals.silenceMillis(lease)));
         Map<String, String> useful = ServerSettings.useful(lease);
@@ -192,9 +195,9 @@ public final class Admission {
     }
 
     /**
-     * Rule 9: takes a shared lock whose second number is the lease. It shows all other nodes the lease of this one, even
-     * while this one is frozen, and whether it keeps a ledger. It also proves that the server has advisory locks. The
-     * look at the others comes second, so of two nodes that connect at once, at least one sees the other.
+     * Rule 9: takes a shared lock whose second number is the lease. The lock shows other nodes this node's lease and whether
+     * it keeps a ledger, even while this node is frozen. It also proves that the server has advisory locks. The lock is taken
+     * before the other nodes' locks are read, so if two nodes connect at once, at least one sees the other.
      */
     private void takeLeaseLock() throws SQLException, RefusedException {
         int nodes = settings.leaseLock().classId();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether another application claims the same keys. Only one of the two would run its singletons, and the other
- * would wait in silence.
+ * would wait without any warning.
  *
  * <p>A node introduces itself with {@code app NAME}. Nodes of other applications answer with {@code keys NAME LOCK…}. A
  * node that finds one of its keys there replies in the same way. Nodes of earlier versions ignore both. Numbered keys
@@ -51,7 +51,7 @@ public final class Applications {
             Pattern.compile("app|application|jboss-modules|main|quarkus-run|server|service|start"
                     + "|(com\\.sun|io\\.quarkus|jdk|org\\.(apache|codehaus|eclipse|jboss|springframework))\\..*");
 
-    /** Classes that may stand between {@code connect()} and the application. */
+    /** Classes that may be on the call stack between {@code connect()} and the application. */
     private static final Pattern BETWEEN = Pattern.compile("(dev\\.highlander|java|jdk|org\\.springframework)\\..*");
 
     private final String own;
@@ -112,7 +112,7 @@ public final class Applications {
         return URLEncoder.encode(name.substring(0, Math.min(name.length(), LONGEST_NAME)), StandardCharsets.UTF_8);
     }
 
-    /** Keys were claimed, or the session is new, so the others have to be asked. */
+    /** Schedules an introduction, because keys were claimed or the session is new. */
     void keysChanged() {
         hasNewKeys = true;
     }

@@ -5,7 +5,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
 
-/** The names that all nodes of a namespace share. They never change, because old and new versions must meet. */
+/** The names that all nodes of a namespace share. They must never change, or old and new versions would not see each other. */
 public final class Channels {
 
     private static final Key.Named NODES = new Key.Named("highlander nodes");
@@ -28,8 +28,8 @@ public final class Channels {
     }
 
     /**
-     * The lock that every node of a namespace shares. Its second number is the lease in milliseconds, negative for a
-     * node that keeps the ledger. So each kind sees the other.
+     * The lock that every node of a namespace shares. Its second number is the lease in milliseconds, negative for a node
+     * that keeps the ledger. So nodes with and without a ledger detect each other.
      */
     static LockId leaseLock(Namespace namespace, Lease lease, boolean ledger) {
         int millis = (int) lease.length().toMillis();

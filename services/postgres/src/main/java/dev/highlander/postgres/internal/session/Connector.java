@@ -10,7 +10,7 @@ public interface Connector {
     /** May block for {@code timeoutMillis}. A function of the user may take longer. */
     Link connect(long timeoutMillis) throws Exception;
 
-    /** Ends the attempt of another thread if that is possible, and makes all later ones fail. */
+    /** Aborts another thread's attempt to connect, if possible, and makes all later attempts fail. */
     default void cancel() {}
 
     /** Returns a connector to the same server that another thread may use. The server shows its sessions as {@code name}. */
@@ -27,8 +27,8 @@ public interface Connector {
     }
 
     /**
-     * A connection, and a way to end a wait on it. Closing it ends the session even if it came from a pool, because
-     * nobody else may get its locks and settings.
+     * A connection, and a way to end a wait on it. Closing the link ends the session even if it came from a pool, because no
+     * other client may inherit the session's locks and settings.
      *
      * @param connection the connection
      * @param waker ends a wait for notifications, {@link Waker#NONE} if nothing can
@@ -48,7 +48,7 @@ public interface Connector {
             try {
                 connection.abort(Runnable::run);
             } catch (SQLException | RuntimeException e) {
-                // Nobody uses the connection any more.
+                // The connection is being discarded anyway.
             }
             giveBack();
         }
@@ -58,7 +58,7 @@ public interface Connector {
             try {
                 connection.close();
             } catch (SQLException | RuntimeException e) {
-                // The pool finds that it is closed.
+                // The pool will notice that the connection is closed.
             }
         }
     }

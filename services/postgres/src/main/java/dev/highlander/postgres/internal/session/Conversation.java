@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a session's protocol without I/O: it tells {@link Claimants} the actions, and hands out the requests. It never
+ * Runs a session's protocol without I/O: it passes the actions to {@link Claimants}, and hands out the requests. It never
  * blocks. Any thread may call {@link #claim} and {@link #close}. Everything else belongs to the session's thread.
  *
  * <p>That thread asks {@link #next} for a request, executes it, and passes the reply to {@link #replied}. Without a
@@ -71,7 +71,7 @@ public final class Conversation {
     private record Granted(Hold hold, LockId lock, Optional<Instant> since) {}
 
     /**
-     * Claimants are told on the session's thread.
+     * Claimants are called on the session's thread.
      *
      * @param inbox brings work from any thread to the session's thread
      * @param confirmed runs after each good check
@@ -178,7 +178,7 @@ public final class Conversation {
         return protocol.tokenToExceed();
     }
 
-    /** The earliest end of a lease. It belongs to the oldest grant. */
+    /** The earliest time at which a hold's trust ends, which is that of the oldest grant. */
     OptionalLong earliestDeadBy() {
         return grantsByHold.values().stream()
                 .filter(granted -> protocol.standing(granted.lock) != Standing.WAITING)
@@ -214,7 +214,7 @@ public final class Conversation {
         }
     }
 
-    /** Tells all claimants of their loss. Call this after the socket is closed. */
+    /** Notifies all claimants that their holds are lost. Call this after the socket is closed. */
     public void disconnected(Loss why) {
         on(new Event.Disconnected(why));
         try {
@@ -229,7 +229,7 @@ public final class Conversation {
     /**
      * The request to execute now, or null.
      *
-     * @throws RefusedException if the session can't be relied on any more: its socket is to be closed
+     * @throws RefusedException if the session can't be relied on any more. The caller must close its socket
      */
     public @Nullable Request next() throws RefusedException {
         carryOut();
@@ -364,7 +364,7 @@ public final class Conversation {
                 ? claimants.settling(grant.claim(), grant.hold(), trust.orFrom(grant.sent()), grant.startNotBefore())
                 : null;
         if (hold == null) {
-            on(new Event.Release(grant.hold())); // not through the inbox, or a term would begin for nobody
+            on(new Event.Release(grant.hold())); // directly: via the inbox, a term would begin without a claimant
         } else {
             grantsByHold.put(grant.hold(), new Granted(hold, grant.lock(), Optional.empty()));
             keysByLock.put(grant.lock(), hold.key());

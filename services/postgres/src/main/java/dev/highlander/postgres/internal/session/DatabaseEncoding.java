@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
 import org.postgresql.PGConnection;
 
 /**
- * Writes texts of users, such as keys and names of nodes, in a form that any database accepts. A database that is not
- * in UTF-8 refuses a statement with a character that it lacks, and that would end the session. There, characters beyond
- * ASCII are written like <code>&#92;u0142</code>.
+ * Encodes users' texts, such as keys and node names, in a form that any database accepts. A database that is not in UTF-8
+ * refuses a statement with a character that its encoding lacks, and that would end the session. For such a database,
+ * characters beyond ASCII are written like <code>&#92;u0142</code>.
  *
  * @param plain whether the database takes any text as it is
  */
@@ -57,7 +57,7 @@ public record DatabaseEncoding(boolean plain) {
         return ASCII.write(Character.toString(character));
     }
 
-    /** Reads the name of a session as that of a node. */
+    /** Decodes the node's name from the name of its session. */
     public static String nodeOf(String session) {
         return ASCII.read(session);
     }

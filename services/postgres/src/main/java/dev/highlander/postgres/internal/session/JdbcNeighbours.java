@@ -90,7 +90,7 @@ final class JdbcNeighbours {
                 }
             }
         } catch (SQLException e) {
-            tolerate(e); // the last answer stays
+            tolerate(e); // keep the result of the last successful query
         }
         return locks.stream().filter(held::containsKey).collect(Collectors.toSet());
     }
@@ -105,7 +105,7 @@ final class JdbcNeighbours {
         return held.values().stream().findFirst();
     }
 
-    /** Leaves out nodes whose beat has stood still for a settle of their own lease. */
+    /** Reads the nodes from the tables, except those whose heartbeat has not advanced for a settle of their own lease. */
     private List<Row> living(Connection connection, Set<String> keyIds) throws SQLException {
         if (schemas.isEmpty()) {
             return List.of();

@@ -72,7 +72,7 @@ public final class LedgerAdmission {
             statement.execute("set enable_seqscan = off");
             // Each statement sees all earlier commits, and never fails because of a concurrent session.
             statement.execute("set default_transaction_isolation = 'read committed'");
-            // Somebody else's lock on the table must not end the session, because keys without changes need no table.
+            // Another session's lock on the table must not end this session: running keys don't need the table.
             statement.execute("set lock_timeout = " + lockMillis);
             // Rows that a policy hides must cause an error, and not look like missing rows.
             statement.execute("set row_security = off");
@@ -143,8 +143,9 @@ public final class LedgerAdmission {
     }
 
     /**
-     * Creates the table under a lock, so that of two nodes the second finds the table of the first. The lock belongs to
-     * the session, because the server ends a silent session, but not a silent transaction. An error ends the session, too.
+     * Creates the table under a lock, so that the second of two nodes finds the table of the first. It is a session lock,
+     * because the server ends an idle session but not an idle transaction. An error ends the session too, and so frees the
+     * lock.
      */
     private void create(LedgerTable table) throws SQLException, RefusedException {
         String lock = "(" + Channels.nodes(namespace) + ", 0)";

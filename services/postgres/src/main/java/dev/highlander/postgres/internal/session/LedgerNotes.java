@@ -44,7 +44,7 @@ public final class LedgerNotes {
     /** Returns false if there is no table and this role may not create it, or if it may not write there. */
     public boolean keep(String id, String note) throws SQLException {
         if (!may(WRITE)) {
-            SideTables.complete(connection, ledger, lockMillis); // nodes of earlier versions create the ledger alone
+            SideTables.complete(connection, ledger, lockMillis); // earlier versions create only the ledger
             if (!may(WRITE)) {
                 return false;
             }

@@ -47,10 +47,10 @@ final class LedgerRequests {
     }
 
     /**
-     * Reads from the reply to {@link #beat} why no key can be taken, if there is a reason. A lock counts when two checks in a row
-     * have seen it.
+     * Reads from the reply to {@link #beat} why no key can be taken, if there is a reason. A lock on the ledger's table
+     * counts once two checks in a row have seen it.
      *
-     * @throws RefusedException if the table is gone. A restored one lacks the terms of this session, so its trust must end
+     * @throws RefusedException if the table is gone. A restored table lacks this session's terms, so the session must end
      */
     Optional<Problem> obstacle(ResultSet row) throws SQLException, RefusedException {
         boolean may = row.getBoolean(4);

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
  * @param read reads the last term of each lock
  * @param begin writes a row with a token for each term, and marks an earlier term without an end as lost. It deletes up to
  *     twenty rows of the lock beyond its newest hundred, and up to a hundred rows of any lock that ended long ago
- * @param clean writes the end of each term that has none yet, says {@code clean} and {@code free}, and gives the lock
- *     back. A crash or a promotion may lose the written end, and then the next holder settles
+ * @param clean writes the end of each term that has none yet, sends {@code clean} and {@code free}, and gives the lock back.
+ *     A crash or a promotion may lose the written end, and then the next holder settles
  * @param enter records a new history of the server: where its tokens begin, and that the namespace is not open in it
- * @param recognize writes the table's OID into the column {@code key} of the namespace's row. If another one stood there,
- *     the table was restored from a dump. Then the namespace is not open, and the row keeps the token up to which rows
- *     prove nothing
+ * @param recognize writes the table's OID into the column {@code key} of the namespace's row. A different OID there means
+ *     that the table was restored from a dump. The statement then marks the namespace as not open, and records the token up
+ *     to which rows prove nothing
  * @param open writes that the namespace is open
  * @param history the latest terms
  * @param terms the last terms of some locks
@@ -30,7 +30,7 @@ public record LedgerSql(
         String open,
         String history,
         String terms) {
-    /** The terms of each lock that are kept. Older ones are deleted a little later. */
+    /** The number of terms kept for each lock. Older terms are deleted a little later. */
     static final int TERMS_KEPT = 100;
 
     private static final int FORGET_EVERY = 20;
@@ -41,9 +41,9 @@ public record LedgerSql(
     private static final String SAME_LOCK = "o.classid = k.a and o.objid = k.b and o.objsubid = k.s";
 
     /**
-     * The first part of a token, which grows with each promotion and each move to another server. A server that was made
-     * from a dump or by an upgrade has another system identifier, and begins its timelines and transactions again. It may
-     * have missed up to 63 of the earlier server's last promotions.
+     * The first part of a token, which grows with each promotion and each move to another server. A server that was made from
+     * a dump or by an upgrade has another system identifier, and restarts its timeline and transaction numbers. Adding 64
+     * allows for up to 63 promotions of the earlier server that the copy has missed.
      */
     private static final String EPOCH = "case when n.system_id is null then t.timeline - 1"
             + " when n.system_id = ? then (n.token >> 44) + greatest(t.timeline - n.timeline, 1)"
@@ -131,7 +131,7 @@ public record LedgerSql(
 
     /**
      * Two columns for each check, which neither read nor lock the table. The first says whether this role may keep the ledger,
-     * and is null if the table is gone. The second says whether somebody's lock keeps writers out.
+     * and is null if the table is gone. The second says whether another session's lock blocks writes to the table.
      */
     static String check(LedgerAccess access) {
         String table = access.oid() + "::oid";

@@ -12,7 +12,10 @@ import java.util.regex.Pattern;
 public record LedgerTable(String schema, String name) {
     private static final Pattern PLAIN = Pattern.compile("[a-z0-9_]{1,40}");
 
-    /** The name of the namespace's table, in any schema. It never changes, because old and new versions must meet. */
+    /**
+     * The name of the namespace's table, in any schema. It must never change, because old and new versions must share the
+     * table.
+     */
     public static String nameOf(Namespace namespace) {
         if (namespace.equals(Namespace.DEFAULT)) {
             return "highlander_ledger";

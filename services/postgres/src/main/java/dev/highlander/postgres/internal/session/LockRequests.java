@@ -32,8 +32,7 @@ final class LockRequests {
     private final @Nullable LedgerRequests ledger;
     private final Set<LockId> held = new HashSet<>();
     /**
-     * The number of places in the server's lock table that this session may fill without asking how many are left for
-     * others.
+     * The number of entries in the server's lock table that this session may use without checking how many are free.
      */
     private long share;
 
@@ -41,7 +40,7 @@ final class LockRequests {
     /** How many more locks this session may take beyond its share, as of the last look at the table. */
     private long room;
 
-    /** The number of the last {@code mark} that this session has said. */
+    /** The number of the last {@code mark} that this session has sent. */
     private long marks;
     /** A token that was made in advance, for a later term. */
     private long spareToken;
@@ -50,7 +49,7 @@ final class LockRequests {
      * that no other can exceed.
      */
     private long madeAfter = -1;
-    /** Whether commits waited for no standby at the last try. Each check resets it, because that may change. */
+    /** Whether the server had no synchronous standbys at the last try. Each check resets this, because the setting may change. */
     private boolean alone;
 
     /** Whether a try has found the server in recovery, which ends the session. */
@@ -88,8 +87,8 @@ final class LockRequests {
     }
 
     /**
-     * Executes the statements of most handovers once more, for a session that has nothing else to do. The first takeover is
-     * faster if the JVM has compiled them and the server keeps their plans. Returns false if it was done often enough before.
+     * Executes the statements of a typical handover once more, while the session is idle. The first takeover is faster if the
+     * JVM has compiled that code and the server has cached the plans. Returns false once all warm-up rounds are done.
      */
     boolean warmUpFurther() throws SQLException, RefusedException {
         if (warmUps == WARM_UPS) {
@@ -112,8 +111,8 @@ final class LockRequests {
     }
 
     /**
-     * If the server can't carry out a request now, the session continues, because its end would lose its other keys. If it
-     * has no others, it ends, so that people see the problem.
+     * Executes a request. If the server can't carry it out now, the session continues, because ending it would lose its other
+     * keys. A session without other keys ends, so that operators see the problem.
      */
     Reply execute(Request request) throws SQLException, RefusedException {
         boolean tries = request instanceof Request.Try;
@@ -130,7 +129,7 @@ final class LockRequests {
             }
             if (tries) {
                 undo(locks, e);
-                return new Reply.Got(Set.of(), true, marks); // these locks count as held by somebody else
+                return new Reply.Got(Set.of(), true, marks); // these locks count as held by another session
             }
             if (request instanceof Request.Clean || request instanceof Request.Unlock) {
                 undo(locks, e); // the failed statement may have given some locks back
@@ -154,7 +153,7 @@ final class LockRequests {
         return taken;
     }
 
-    /** A full queue of notifications stays full, even if everybody has read it, until somebody asks how full it is. */
+    /** The server keeps its notification queue full, even after all listeners have read it, until a session queries its usage. */
     private void tidyQueue() throws SQLException {
         connection
                 .prepare("select pg_notification_queue_usage()")
@@ -203,9 +202,9 @@ final class LockRequests {
     }
 
     /**
-     * Makes a token for the next term, unless there is one above {@code last}. So a takeover does not wait for the server's
-     * disk. A session that holds a key makes none, because a slow disk could end the session. Returns false if there was
-     * nothing to do.
+     * Makes a token for the next term in advance, so that a takeover does not wait for the server's disk. Returns false if it
+     * makes none, as when the spare token already exceeds {@code last}. A session that holds a key makes none, because a slow
+     * disk could end the session.
      */
     boolean makeToken(long last) throws SQLException, RefusedException {
         if (ledger != null || !alone || !held.isEmpty() || spareToken > last || madeAfter == last) {
@@ -251,7 +250,10 @@ final class LockRequests {
         }
     }
 
-    /** Leaves a quarter of the table to others, and most of the rest, because other nodes may do the same at this moment. */
+    /**
+     * Computes {@code room}. A quarter of the lock table stays reserved for other clients. This node takes only a part of the
+     * remaining free entries, because other nodes may be taking locks at the same moment.
+     */
     private void seeTaken(long taken) {
         long free = places * 3 / 4 - taken;
         room = Math.max(Math.min(free / 4, PostgresProtocol.BATCH), free / 8);
@@ -262,14 +264,14 @@ final class LockRequests {
         return Math.max(0, Math.max(share - held.size() - got.size(), room));
     }
 
-    /** Locks for which the server has no room count as held by somebody else. */
+    /** Locks for which the server has no room count as held by another session. */
     private Reply attempt(List<LockId> locks) throws SQLException, RefusedException {
         Set<LockId> got = new LinkedHashSet<>();
         long most = allowance(got);
         // Usually other nodes hold all these locks. So the lock table is read only after one lock has proved free.
         List<LockId> left = attempt(locks, locks.size() <= most ? most : Math.min(1, most), got);
         while (!left.isEmpty()) {
-            look(); // this takes longer with each lock on the server; the next check looks, too
+            look(); // slower with more locks on the server; each check also updates the room
             most = allowance(got);
             if (most == 0) {
                 hinder(Problems.lockTableShare(held.size() + got.size()));
@@ -314,7 +316,7 @@ final class LockRequests {
     private void undo(List<LockId> locks, SQLException e) throws SQLException, RefusedException {
         PreparedStatement statement = connection.prepare(Sql.UNDO, locks);
         connection.places(statement, locks);
-        if (!connection.places(statement, locks).isEmpty()) { // one was still held
+        if (!connection.places(statement, locks).isEmpty()) { // a lock was still held after the first run
             throw e;
         }
         hinder(Problems.of(e, "this server"));

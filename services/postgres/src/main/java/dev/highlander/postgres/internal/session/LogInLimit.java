@@ -5,8 +5,8 @@ import dev.highlander.lock.Lease;
 /**
  * Decides how long a host may take for a log-in, in milliseconds.
  *
- * <p>The bounds of a takeover count on the usual limit. So the limit grows only for a node that has never connected, or whose
- * last log-in needed more.
+ * <p>The takeover bounds assume the usual limit. So the limit grows only for a node that has never connected, or whose last
+ * log-in took longer than the usual limit.
  */
 final class LogInLimit {
     private static final long LONGEST = 30_000;

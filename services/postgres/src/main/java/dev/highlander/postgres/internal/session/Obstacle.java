@@ -18,7 +18,7 @@ final class Obstacle {
         quietSince = now;
     }
 
-    /** The time without a session proves nothing. */
+    /** Restarts the quiet period, because time without a session does not show that the obstacle is gone. */
     void connected(long now) {
         quietSince = now;
     }
@@ -36,8 +36,8 @@ final class Obstacle {
     }
 
     /**
-     * The condition that names the obstacle, if there is one. A node that runs keys stays ready, as does one that has its full
-     * share of them. Otherwise health checks and searches for keys would give up on children that are well.
+     * The condition that names the obstacle, if there is one. A node stays ready if it runs keys or has reached its share of
+     * the lock table. Otherwise health checks and key lookups would give up on healthy children.
      */
     Optional<Condition> condition(boolean runsKeys) {
         return Optional.ofNullable(problem)

@@ -13,9 +13,9 @@ import java.util.concurrent.locks.LockSupport;
  * Finds out how a pooler shares sessions. In session mode, a client keeps its server session. In transaction or
  * statement mode, the session changes, and a lock does not stay with its holder.
  *
- * <p>Two clients ask in turns for their session, also while the other has a transaction open. Two clients in one
- * session, or one client in two, prove that sessions change. The opposite proves nothing, so safety does not rest on
- * this check. Each heartbeat compares a digest of the session's locks, and another session does not have them.
+ * <p>Two clients take turns asking which session they have, at times while the other has a transaction open. Two clients in
+ * one session, or one client in two, prove that sessions change. Passing proves nothing, so safety does not rest on this
+ * check. It rests on the heartbeat, which compares a digest of the session's locks and so fails in another session.
  */
 final class PoolerCheck {
     /**
@@ -99,8 +99,8 @@ final class PoolerCheck {
     }
 
     /**
-     * Refuses a pooler that does not reset a session when its client leaves. It would keep the locks of a dead node.
-     * The session itself is left alone, because it may belong to another client by now.
+     * Refuses a pooler that does not reset a session when its client leaves, because it would keep the locks of a dead node.
+     * The second client's session is not terminated, because it may belong to another client by now.
      */
     private void seeUnlocked() throws SQLException, RefusedException {
         long end = System.nanoTime() + timeoutMillis * 1_000_000;
@@ -113,7 +113,8 @@ final class PoolerCheck {
     }
 
     /**
-     * Statement mode refuses transactions. In both modes, prepared statements are missing or belong to other clients.
+     * Whether the error is typical of transaction or statement pooling. Statement mode refuses transactions. In both modes,
+     * prepared statements are missing or belong to other clients.
      */
     private static boolean isOfPooling(SQLException e) {
         return e.getSQLState() != null && List.of("08P01", "42P05", "26000").contains(e.getSQLState());

@@ -85,7 +85,7 @@ public final class PostgresSession implements Runnable {
     private Optional<Problem> lastShared = Optional.empty();
     private @Nullable String lastLogged;
     private boolean hasConnected;
-    /** Whether anybody here listens to the notes. {@link #unread} is whether this session has yet to read them. */
+    /** Whether the notes have a listener in this process. {@link #unread} is whether this session has yet to read them. */
     private boolean recalls;
 
     private boolean unread;
@@ -187,7 +187,7 @@ public final class PostgresSession implements Runnable {
         });
     }
 
-    /** Reads the notes now and in each session, before any lock is taken that is claimed after this call. */
+    /** Reads the notes now and in each new session. Keys claimed after this call are not tried until the notes have been read. */
     private void recall() {
         post(() -> {
             recalls = true;
@@ -207,7 +207,7 @@ public final class PostgresSession implements Runnable {
             if (Problems.isOfConnection(e)) {
                 throw e;
             }
-            // Somebody has locked or changed the table. This must not cost any key.
+            // The table is locked or was altered. That must not end the session and lose its keys.
             LOG.log(
                     System.Logger.Level.WARNING,
                     "node " + node.name()
@@ -254,7 +254,7 @@ public final class PostgresSession implements Runnable {
         return true;
     }
 
-    /** Answers one question at a time, and only while no key needs anything, so that many questions delay no check. */
+    /** Answers one question at a time, and only while the protocol has no request, so that many questions can't delay a check. */
     private boolean answerOne(SessionConnection present) throws SQLException {
         Question<?> question = questions.poll();
         if (question == null) {
@@ -276,8 +276,8 @@ public final class PostgresSession implements Runnable {
     }
 
     /**
-     * Withdraws every claim; the session ends when its last hold was given back. {@code unreleased} is told which keys
-     * nobody has given back yet.
+     * Withdraws every claim. The session ends when its last hold has been given back. {@code unreleased} gets the keys that
+     * claimants have not released yet.
      */
     public CompletableFuture<Void> close(Consumer<List<Key>> unreleased) {
         conversation.close(unreleased);
@@ -377,7 +377,7 @@ public final class PostgresSession implements Runnable {
         }
     }
 
-    /** Loads the code of a takeover. This changes nothing, because no process has the random run. */
+    /** Loads the code of a takeover. The reported hang-up has no effect, because no process has that random run id. */
     private void rehearse() {
 
         if (lifelineCaller != null) {
@@ -420,7 +420,7 @@ public final class PostgresSession implements Runnable {
             if (question.isPresent()) {
                 present.answer(question.getAsLong(), conversation.presences());
             } else if (conversation.isFinished()) {
-                sendTexts(present); // a last text may say that this node has nothing any more
+                sendTexts(present); // a last text may announce that this node has no singletons left
                 connection = null;
                 present.close();
                 return;
@@ -462,7 +462,7 @@ public final class PostgresSession implements Runnable {
                 || present.requests().warmUpFurther();
     }
 
-    /** Tells and hears which applications claim which keys. */
+    /** Exchanges messages with other nodes about which applications claim which keys. */
     private void introduce(SessionConnection present) throws SQLException {
         if (applications == null || closing) {
             return;
@@ -478,7 +478,7 @@ public final class PostgresSession implements Runnable {
         }
     }
 
-    /** Shows the condition of a connected node. */
+    /** Publishes the condition of a connected node. */
     private void showCondition() {
         become(obstacle.condition(conversation.runsKeys())
                 .orElse(new Condition(
@@ -533,7 +533,7 @@ public final class PostgresSession implements Runnable {
         }
     }
 
-    /** Ends the session. The socket is closed first, so that the server frees the locks. Then the claimants are told. */
+    /** Ends the session. The socket is closed first, so that the server frees the locks. Then the claimants are notified. */
     private void end(Problem problem) {
         SessionConnection last = connection;
         connection = null;
@@ -555,7 +555,7 @@ public final class PostgresSession implements Runnable {
         retry = Math.min(Intervals.LONGEST_RETRY_NANOS, retry * 2);
     }
 
-    /** Waits before the next attempt, and works off the inbox meanwhile. */
+    /** Waits before the next attempt, and processes the inbox meanwhile. */
     private void pause(long nanos) {
         long until = time.nanos()
                 + Intervals.jittered(nanos, ThreadLocalRandom.current().nextDouble());

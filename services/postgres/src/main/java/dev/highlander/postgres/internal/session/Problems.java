@@ -17,7 +17,7 @@ import org.postgresql.util.ServerErrorMessage;
 
 /** The problems of sessions, each with its remedy. No text contains a password. */
 public final class Problems {
-    /** Finds where a password may begin in foreign messages: at the user of a URL, in its query, or by name. */
+    /** Finds where a password may begin in third-party messages: at a URL's user, in its query, or after {@code password=}. */
     private static final Pattern SECRET =
             Pattern.compile("(?is)((?:://|jdbc:\\w+:)(?=.*@)|(?:://|jdbc:)[^?;]*[?;]|password=).*");
 
@@ -249,8 +249,8 @@ public final class Problems {
                                         + TimeZone.getDefault().getID() + ".",
                                 "Start the JVM with -Duser.timezone=UTC, or with another zone that the server knows.")
                         : serverError(state, where, said);
-            // Poolers report every error as a violation of the protocol. If the driver reports one itself, no server
-            // has spoken.
+            // Poolers report every error as a protocol violation. Without a server message, the driver raised the error
+            // itself.
             case "08P01" ->
                 serverMessage(e) == null
                         ? unreachable(e, where, said)
@@ -258,7 +258,7 @@ public final class Problems {
                                 "CONNECTION_REFUSED",
                                 "Postgres at " + where + ", or a pooler before it, refused the connection: " + said,
                                 "Check user, password and database, and the limits and the log of the pooler.");
-            // A standby that speaks another language is taken for a read-only server.
+            // If its messages are not in English, a standby is reported as a read-only server.
             case "25006" -> said.contains("recovery") ? ProtocolProblems.inRecovery() : readOnly();
             case "57P03" ->
                 new Problem(
@@ -290,7 +290,7 @@ public final class Problems {
     }
 
     private static Problem unreachable(SQLException e, String where, String said) {
-        // The driver only says that it could not connect. An unknown host is a cause of that.
+        // The driver's message only says that it could not connect. An unknown host shows in the causes.
         String why = causedBy(e, UnknownHostException.class) ? "no address is known for this host." : said;
         return new Problem(
                 "UNREACHABLE",
@@ -350,7 +350,10 @@ public final class Problems {
         return e instanceof PSQLException said ? said.getServerErrorMessage() : null;
     }
 
-    /** Whether the server did nothing of a statement, because it had no room or somebody else's lock was in the way. */
+    /**
+     * Whether the server aborted a statement because a resource was exhausted or a wait for a lock timed out. The abort does
+     * not undo changes to session-level locks.
+     */
     public static boolean isLeftUndone(SQLException e) {
         return List.of("53200", "54000", "55P03").contains(String.valueOf(e.getSQLState()));
     }
@@ -376,8 +379,8 @@ public final class Problems {
     }
 
     /**
-     * Whether a certificate is the reason. The driver only says that it could not connect, and its causes say why. A
-     * certificate for another host has no cause, but its message names the verifier in every language.
+     * Whether a certificate caused the failure. The driver's message only says that it could not connect, so this looks at
+     * the causes. A host name mismatch has no cause, but its message names the verifier in every language.
      */
     private static boolean isOfCertificates(SQLException e) {
         return causedBy(e, GeneralSecurityException.class)
@@ -413,7 +416,7 @@ public final class Problems {
         return isRefusal(problem) ? Condition.refused(problem) : Condition.connecting(problem);
     }
 
-    /** Whether somebody has to correct something first. Otherwise the node soon tries again. */
+    /** Whether an operator has to fix the problem. Otherwise the node soon tries again. */
     public static boolean isRefusal(Problem problem) {
         return switch (problem.code()) {
             case "UNREACHABLE",
@@ -429,7 +432,7 @@ public final class Problems {
         };
     }
 
-    /** Cuts off everything after the start of a password, because nobody can tell where it ends. */
+    /** Cuts off everything after the start of a password, because the password's end can't be recognized. */
     private static String withoutSecrets(String said) {
         return SECRET.matcher(said).replaceFirst("$1***.");
     }

@@ -18,7 +18,7 @@ public final class Query {
     /** A lock is three parameters of a statement. */
     private static final List<Function<LockId, Integer>> LOCK = List.of(LockId::classId, LockId::objId, LockId::subId);
 
-    /** How long a visitor, such as {@code highlander history}, waits for a lock. It gives up on a reply after 10 s. */
+    /** How long a program that is not a node, such as {@code highlander history}, waits for a lock. Its reply timeout is 10 s. */
     public static final long VISITOR_LOCK_MILLIS = 4000;
 
     private static final String LIMIT = "select pg_catalog.set_config('lock_timeout', '";
@@ -26,8 +26,8 @@ public final class Query {
     private Query() {}
 
     /**
-     * Makes the server give up {@code sql} after it has waited that long for a lock. Otherwise the request would stay there
-     * after its client has left. The limit ends with the transaction, so it reaches no other client of a pooler.
+     * Makes the server cancel {@code sql} after waiting {@code lockMillis} for a lock. Otherwise the statement would keep
+     * waiting after its client has left. The limit ends with the transaction, so it reaches no other client of a pooler.
      */
     public static String within(long lockMillis, String sql) {
         return LIMIT + lockMillis + "', true);\n" + sql;

@@ -103,7 +103,7 @@ public final class SessionConnection {
         }
     }
 
-    /** Reads rows that have a place in {@code locks} and the token of that lock's term. */
+    /** Reads rows of two columns: a 1-based index into {@code locks}, and the token of that lock's term. */
     Reply tokens(PreparedStatement statement, List<LockId> locks) throws SQLException, RefusedException {
         Map<LockId, Long> tokens = new HashMap<>();
         try (ResultSet rows = statement.executeQuery()) {
@@ -115,7 +115,7 @@ public final class SessionConnection {
         return new Reply.Began(tokens);
     }
 
-    /** The locks for which there is a row whose second column is true. The first column is the place in {@code locks}. */
+    /** Returns the locks whose row has true in its second column. The first column is a 1-based index into {@code locks}. */
     Set<LockId> places(PreparedStatement statement, List<LockId> locks) throws SQLException, RefusedException {
         Set<LockId> done = new LinkedHashSet<>();
         try (ResultSet rows = statement.executeQuery()) {
@@ -145,7 +145,7 @@ public final class SessionConnection {
         }
     }
 
-    /** Answers the question about this node's keys, if the server has room for that. */
+    /** Answers a {@code who} message with this node's keys, if the server's notification queue has room. */
     void answer(long nonce, List<Presence> presences) throws SQLException {
         List<String> messages = new ArrayList<>(presences.stream()
                 .map(presence -> text.write(presence.wire(nonce)))
@@ -176,16 +176,16 @@ public final class SessionConnection {
         return convert(driver.getNotifications());
     }
 
-    /** Waits until a notification comes, somebody calls {@link #wake}, or the time is over. */
+    /** Waits until a notification arrives, {@link #wake} is called, or {@code nanos} have passed. */
     List<Notification> await(long nanos) throws SQLException {
-        // If the driver has notifications already, it does not wait, but reads on. It would take a wake-up in the
-        // middle of a message for its end, and the next reply would begin with the other half.
+        // Collect pending notifications first. With some pending, the driver does not wait but keeps reading. A wake-up
+        // could then stop it in the middle of a message, and the rest of that message would corrupt the next reply.
         List<Notification> before = notifications();
         if (!before.isEmpty()) {
             return before;
         }
         if (waker == Connector.Waker.NONE) {
-            // Not in the driver, which would wait without a limit for the rest of a message that has begun to come.
+            // Wait here, because the driver would wait without a limit for the rest of a partly received message.
             LockSupport.parkNanos(this, Math.min(nanos, BLIND_WAIT_NANOS));
             return notifications();
         }

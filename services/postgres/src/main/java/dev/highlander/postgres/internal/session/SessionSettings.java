@@ -25,7 +25,7 @@ public record SessionSettings(
         return Channels.leaseLock(namespace, lease, keepsLedger);
     }
 
-    /** How long a statement may wait for somebody else's lock on a table. The session survives that wait. */
+    /** How long a statement may wait for another session's lock on a table. The session survives that wait. */
     long lockMillis() {
         return lease.replyLimit() / 2_000_000;
     }

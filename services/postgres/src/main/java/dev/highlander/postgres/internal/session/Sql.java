@@ -1,8 +1,8 @@
 package dev.highlander.postgres.internal.session;
 
 /**
- * The statements of a session. Locks come as three arrays of the same length ({@code classid}, {@code objid},
- * {@code objsubid}), and answers give the place in them.
+ * The statements of a session. Locks are passed as three arrays of the same length ({@code classid}, {@code objid},
+ * {@code objsubid}). Results refer to a lock by its 1-based index in those arrays.
  */
 public final class Sql {
     private Sql() {}
@@ -12,30 +12,30 @@ public final class Sql {
     static final String NAME =
             "lpad(to_hex(k.a), 8, '0') || lpad(to_hex(k.b), 8, '0') || case k.s when 2 then 'p' else '' end";
     /**
-     * All advisory locks of a session are in its own database. A look-up of that database would take a place in the
-     * server's table of locks, and a full table must not end a check.
+     * Matches this session's advisory locks. It needs no filter on the database, because they are all in the session's own.
+     * Looking the database up would take an entry in the server's lock table, and a full table must not fail a check.
      */
     private static final String OURS = "l.locktype = 'advisory' and l.pid = pg_backend_pid() and l.granted";
 
     /**
-     * The condition that {@code pg_locks} shows the lock for this session. The server reads the locks of all sessions for
-     * it.
+     * The condition that {@code pg_locks} shows the lock for this session. To evaluate it, the server reads the locks of all
+     * sessions.
      */
     private static final String SHOWN = " where ((k.a::oid, k.b::oid, k.s) in (select l.classid, l.objid, l.objsubid"
             + " from pg_locks l where " + OURS + " and l.mode = 'ExclusiveLock')) is true";
 
     /**
-     * Rule 4: a statement says something about a lock only if this session holds it.
+     * Rule 4: a statement acts on a lock only if this session holds it.
      *
-     * <p>A look at {@code pg_locks} would take longer with each lock on the server. So the statement takes the lock once
-     * more, until its transaction ends. That succeeds if the session holds the lock or nobody does. Only in the first case
-     * can the session give back its own hold, which it then takes again. The lock is not free in between, because the
-     * transaction has it.
+     * <p>Reading {@code pg_locks} would get slower with each lock on the server. So the statement also takes the lock at
+     * transaction level, which succeeds if this session holds the lock or the lock is free. It then releases the
+     * session-level lock, which succeeds only if this session held it, and takes it again. The lock is never free in between,
+     * because the transaction holds it.
      */
     static final String HELD = " where case k.s when 1 then " + held(NUMBER) + " else " + held("k.a, k.b") + " end";
 
     /**
-     * Rule 3: like {@link #HELD}, but the session does not take its own hold again. So the lock is free when the transaction
+     * Rule 3: like {@link #HELD}, but without taking the session-level lock again. So the lock is free when the transaction
      * has ended. By then, the server has queued the messages of the transaction.
      */
     static final String GIVEN_BACK =
@@ -50,16 +50,17 @@ public final class Sql {
     }
 
     /**
-     * A column for each statement with a notification. While such a transaction commits, it has a lock that all
-     * databases of the server share, and all other notifications wait for it. So it must not wait for a disk or a
-     * standby, even if it has written something, as a look at a table can. An earlier statement writes what has to
-     * last.
+     * A column that turns off synchronous commit, for each statement that sends a notification. While such a transaction
+     * commits, it holds a server-wide lock that blocks all other notifications. So the commit must not wait for a disk or a
+     * standby, even if the transaction has written something, as merely reading a table can. Data that must be durable is
+     * written by an earlier statement.
      */
     public static final String AT_ONCE = ", (select set_config('synchronous_commit', 'off', true))";
 
     /**
-     * Tries locks in their order, until it has as many as the last parameter allows. Returns a row for each lock that it gets,
-     * or one row without a place. Sends {@code mark} once for all of them, because the server drops what a transaction repeats.
+     * Tries locks in their order, until it has as many as the last parameter allows. Returns a row for each lock that it
+     * gets, or one row with a null index. Only one {@code mark} is sent, because the server drops duplicate notifications of
+     * a transaction.
      *
      * <p>Do not sort before the limit: the server would then take locks that no row reports.
      */
@@ -84,10 +85,10 @@ public final class Sql {
             + ") else pg_advisory_unlock(k.a, k.b) end from " + LOCKS + SHOWN;
 
     /**
-     * Makes the token of each term from the timeline of the server's log and the number of the transaction, so it also
-     * grows over promotions. A crash could repeat the number of a transaction that has written nothing. The emitted
-     * message forces a flush, and a wait for the standbys for which commits wait. Without a lock, there is nothing to
-     * wait for.
+     * Makes the token of each term from the timeline of the server's log and the transaction number, so tokens also grow
+     * across promotions. After a crash, the server could reuse the number of a transaction that wrote nothing. So the
+     * statement emits a message, which forces a flush and a wait for the synchronous standbys. If the session holds none of
+     * the locks, the statement emits nothing and does not wait.
      */
     static String begin(Timeline timeline) {
         return "with held as materialized (select k.* from " + LOCKS + HELD + ") select k.i, t.token from held k, ("
@@ -117,8 +118,9 @@ public final class Sql {
             + ") else pg_advisory_unlock(k.a, k.b) end, " + SAY_FREE + " from " + LOCKS;
 
     /**
-     * The columns of a check. The server reads the locks of all sessions for them. So they also count those locks, and
-     * compute a {@code Digest} that takes no longer than the reading.
+     * The columns of a check: whether the server is a primary and the {@code Digest} matches, whether the session is
+     * read-only, and how full the lock table is. The server reads the locks of all sessions anyway, so the digest and the
+     * count cost little.
      */
     private static final String CHECKS = "select not pg_is_in_recovery() and coalesce(sum(hashint8extended("
             + "l.objid::bigint, (l.classid::bigint << 2) | l.objsubid::bigint) >> 24) filter (where " + OURS

@@ -40,7 +40,7 @@ import org.postgresql.core.Notification;
 
 /**
  * Takes a key over and gives it back, without a server. A JVM loads and links code when it first runs. Without the
- * rehearsal, that would happen during the first takeover, while nobody runs the child.
+ * rehearsal, that would happen during the first takeover, while the child runs on no node.
  */
 final class TakeoverRehearsal implements Claimant {
     private static final AtomicBoolean DONE = new AtomicBoolean();
@@ -54,7 +54,7 @@ final class TakeoverRehearsal implements Claimant {
     private static final int THEIRS = 2;
 
     private final LockId lock = LockId.of(1);
-    /** Another process that can be asked whether it lives, if this node asks. */
+    /** The simulated earlier holder's process; null if this node does not watch lifelines. */
     private final @Nullable Announcement other;
 
     private final Time time;
@@ -108,7 +108,7 @@ final class TakeoverRehearsal implements Claimant {
         return started;
     }
 
-    /** Lets another process answer and die, without a network. Returns whether its death is certain. */
+    /** Simulates another process that answers a challenge and dies. Returns whether its death is certified. */
     boolean certify() {
         if (other == null) {
             return false;
@@ -127,7 +127,7 @@ final class TakeoverRehearsal implements Claimant {
         return certificates.isCertified(other.run());
     }
 
-    /** Claims a key where there is no server, and closes the lock service. Returns the condition that this leaves. */
+    /** Claims a key without a server, and closes the lock service. Returns the session's final condition. */
     Condition close() {
         CountDownLatch cancelled = new CountDownLatch(1);
         Connector nowhere = new Connector() {

@@ -6,23 +6,23 @@ import java.sql.Statement;
 import java.util.List;
 
 /**
- * The ways to read the timeline of a server's log. Each promotion raises it. Tokens begin with it, and it shows which
- * rows of the ledger a promotion may have lost. Hosted servers refuse some functions, so a session finds out once what
- * it can use.
+ * The ways to read the timeline of a server's log. Each promotion raises the timeline. It forms the high bits of a token, and
+ * shows which ledger rows a promotion may have lost. Hosted servers refuse some functions, so a session finds out once which
+ * way it can use.
  */
 public enum Timeline {
     /** Reads the timeline from the name of the present log file. */
     OF_LOG("('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int::bigint"),
 
     /**
-     * Reads the timeline from the control file. Between a promotion and the next checkpoint, only the end of the recovery
-     * has the new timeline. That field is read first, because the checkpoint clears it.
+     * Reads the timeline from the control file. Between a promotion and the next checkpoint, only
+     * {@code min_recovery_end_timeline} has the new timeline. That field is read first, because the checkpoint clears it.
      */
     OF_CONTROL_FILE("(select greatest(r.ended, (select c.timeline_id from pg_control_checkpoint() c"
             + " where r.ended is not null))::bigint"
             + " from (select min_recovery_end_timeline as ended from pg_control_recovery() offset 0) r)"),
 
-    /** The server does not show its timeline. This is Aurora, whose promotions do not replace the storage with the log. */
+    /** The server does not show its timeline. Aurora behaves so, and its promotions keep the storage that holds the log. */
     UNKNOWN("1::bigint");
 
     /** The SQLSTATEs of refusals that all roles get: wrong state, not supported, and no such function. */
@@ -44,7 +44,8 @@ public enum Timeline {
     /**
      * Returns the first way that this session can use.
      *
-     * @throws SQLException also if only this role may not ask, because its tokens would be lower than those of other nodes
+     * @throws SQLException also if this role lacks the privilege to read the timeline, because its tokens would be lower than
+     *     those of other nodes
      */
     static Timeline of(Connection connection) throws SQLException {
         SQLException forbidden = null;

@@ -30,7 +30,10 @@ public final class UrlConnector implements Connector {
     /** A property that older drivers do not have, so {@link PGProperty} may lack it. */
     private static final String CLASS_LOADER_STRATEGY = "classLoaderStrategy";
 
-    /** The attempts that are under way. The driver creates the socket factory itself, and can pass it only a text. */
+    /**
+     * The connectors that are connecting, by ticket. The driver creates the socket factory itself, and can pass it only a
+     * string.
+     */
     private static final Map<String, UrlConnector> BY_TICKET = new ConcurrentHashMap<>();
 
     private static final AtomicLong LAST_TICKET = new AtomicLong();
@@ -93,7 +96,7 @@ public final class UrlConnector implements Connector {
         if (url.hosts() > 1) {
             setUnlessGiven(properties, PGProperty.TARGET_SERVER_TYPE, "primary");
             // The driver remembers standbys and failures for ten seconds, so it would skip a server that is back or was
-            // promoted. With zero it still does so within the same millisecond.
+            // promoted. Use -1, because with 0 it still remembers them within the same millisecond.
             setUnlessGiven(properties, PGProperty.HOST_RECHECK_SECONDS, "-1");
         }
         if (PGProperty.SOCKET_FACTORY.getOrNull(properties) != null || hasSocksProxy() || !driverFindsOurSockets()) {
@@ -134,7 +137,7 @@ public final class UrlConnector implements Connector {
                 last.close();
             }
         } catch (IOException e) {
-            // Nobody needs the socket any more.
+            // The socket is being discarded anyway.
         }
     }
 
@@ -144,8 +147,8 @@ public final class UrlConnector implements Connector {
     }
 
     /**
-     * The class loader of the driver may not know this one, as in application servers and in the dev mode of Quarkus. Newer
-     * drivers then ask the thread's class loader. Older ones don't, so their sockets can't be woken.
+     * The driver's class loader may not see Highlander's classes, as in application servers and in the dev mode of Quarkus.
+     * Newer drivers then ask the thread's class loader. Older ones don't, so their sockets can't be woken.
      */
     private static boolean driverFindsOurSockets() {
         if (PGProperty.forName(CLASS_LOADER_STRATEGY) != null) {
@@ -165,7 +168,7 @@ public final class UrlConnector implements Connector {
         }
     }
 
-    /** Calls the driver itself, because the driver manager would try all others too, and logs. */
+    /** Calls the driver directly, because the driver manager would also try all other drivers, and would log the attempt. */
     private Connection open(Properties properties) throws Exception {
         @Nullable Connection connection;
         try {

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public // the options have a lock of their own
 final class WakeableSocket extends Socket implements Connector.Waker {
     /**
-     * The driver's timeout when it only looks for notifications, which it does after each statement. This socket does
-     * not wait then. A millisecond for each look would be most of the time of a takeover.
+     * The timeout that the driver sets when it polls for notifications, which it does after each statement. With this
+     * timeout, the socket does not wait at all. A millisecond for each poll would be most of the time of a takeover.
      */
     private static final int GLANCE_MILLIS = 1;
 
@@ -58,7 +58,7 @@ final class WakeableSocket extends Socket implements Connector.Waker {
         try {
             selector.wakeup();
         } catch (ClosedSelectorException e) {
-            // The socket is closed, so nobody waits.
+            // The socket is closed, so no reader is waiting.
         }
     }
 
@@ -74,7 +74,10 @@ final class WakeableSocket extends Socket implements Connector.Waker {
         mayBeWoken = may;
     }
 
-    /** Whether a reader waits for a message to begin. Once one has, the driver sets no timeout for the rest of it. */
+    /**
+     * Whether the reader is waiting for a message to begin. Once a message has begun, the driver sets no timeout for the
+     * rest.
+     */
     private boolean isBetweenMessages() {
         return mayBeWoken && timeoutMillis != 0;
     }

@@ -19,7 +19,7 @@ import org.postgresql.PGProperty;
 public final class ClientCertificate {
     public static final String CODE = "CERTIFICATE";
 
-    /** Only drivers that read keys in PEM have this property. They take a key for RSA unless it says otherwise. */
+    /** Only drivers that read PEM keys have this property. They assume an RSA key unless the property names another algorithm. */
     private static final String KEY_ALGORITHM = "pemKeyAlgorithm";
 
     private ClientCertificate() {}
@@ -28,7 +28,7 @@ public final class ClientCertificate {
      * Gives the driver the certificate and the key that libpq would use.
      *
      * @param ofSystem whether the driver uses the JVM's own TLS settings, for {@code sslrootcert=system}
-     * @return why the driver will not send them. This is not a refusal, because the server may not ask for them
+     * @return a warning if the driver will not send them. It is only a warning, because the server may not ask for them
      */
     static Optional<Problem> set(LibpqSettings settings, boolean ofSystem, Properties properties) {
         for (PGProperty named : List.of(PGProperty.SSL_CERT, PGProperty.SSL_KEY, PGProperty.SSL_PASSWORD)) {
@@ -106,7 +106,7 @@ public final class ClientCertificate {
         while (last.getCause() != null) {
             last = last.getCause();
         }
-        // The driver's state is that of a broken connection, and its message is translated.
+        // Check the stack trace: the SQLSTATE only says "broken connection", and the message is translated.
         boolean ofKeys = Stream.of(last.getStackTrace())
                 .anyMatch(frame -> frame.getClassName().matches("org\\.postgresql\\.ssl\\.\\w*KeyManager"));
         String key = PGProperty.SSL_KEY.getOrNull(properties);

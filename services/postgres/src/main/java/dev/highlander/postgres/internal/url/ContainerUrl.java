@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.postgresql.PGProperty;
 
-/** A URL by which Testcontainers starts a Postgres in a container. Only a connection tells where that is. */
+/** A URL with which Testcontainers starts Postgres in a container. Only an open connection reveals the server's address. */
 public final class ContainerUrl {
     private static final String SCHEME = "jdbc:tc:postgresql:";
 

@@ -17,7 +17,7 @@ public final class DatabaseUrlParser {
     /** Drivers that wrap the Postgres driver, and watch or choose its connections. */
     private static final Pattern WRAPPER = Pattern.compile("(?i)jdbc:(?:p6spy|otel|aws-wrapper):(?=[a-z])");
 
-    /** Plugins of the AWS wrapper that make the password, each time anew. */
+    /** Plugins of the AWS wrapper that supply a fresh password for each connection. */
     private static final Pattern AWS_LOG_IN =
             Pattern.compile("(?i).*[?&]wrapperPlugins=[^&]*(iam|secretsManager|federatedAuth|okta).*", Pattern.DOTALL);
 

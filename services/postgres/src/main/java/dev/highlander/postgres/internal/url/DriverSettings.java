@@ -16,7 +16,7 @@ import org.postgresql.PGProperty;
 /**
  * Compares the user's settings of the driver with the needs of the protocol. Contradictions are refused, not corrected.
  *
- * <p>The admission of each session checks again what the server says. This finds errors before the first connection.
+ * <p>The admission of each session checks the server's actual settings. This class finds errors before the first connection.
  */
 public final class DriverSettings {
     /** Settings of the server in the driver's options: -c name=value, or --name=value. */
@@ -49,7 +49,7 @@ public final class DriverSettings {
     }
 
     private void refuseTimeouts() {
-        // This timeout is for the application's statements; ours have their own limits.
+        // Only validates the number. The timeout is for the application's statements; ours have their own limits.
         seconds(given, PGProperty.SOCKET_TIMEOUT);
         Duration login = seconds(given, PGProperty.LOGIN_TIMEOUT);
         Duration connect = least(seconds(given, PGProperty.CONNECT_TIMEOUT), Intervals.connectLimit(lease));

@@ -82,7 +82,10 @@ record LibpqHost(String name, String target, int port) {
         return List.of(name.isEmpty() ? target : name, Integer.toString(port));
     }
 
-    /** The driver compares a certificate with what it connects to, libpq with the host's name. */
+    /**
+     * Refuses an address that differs from the host's name. The driver would check the certificate against the address,
+     * whereas libpq checks it against the name.
+     */
     void refuseOtherName() {
         if (!target.equals(name) && !(name.isEmpty() && target.equals("localhost"))) {
             throw new IllegalArgumentException("The connection has a hostaddr and sslmode=verify-full. The Java driver"

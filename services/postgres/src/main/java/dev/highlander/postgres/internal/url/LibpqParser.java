@@ -94,7 +94,7 @@ final class LibpqParser {
         int query = rest.indexOf('?');
         String server = query < 0 ? rest : rest.substring(0, query);
         int slash = server.indexOf('/');
-        // libpq looks for the @ behind a question mark as well, and would find another host there.
+        // libpq also looks for the @ after the question mark, and would read a different host from this URL.
         if (slash < 0 && query >= 0 && rest.substring(query).split("/", 2)[0].indexOf('@') >= 0) {
             throw new IllegalArgumentException("The database URL has an @ after the question mark. " + ESCAPE
                     + " Write an @ in a parameter as %40.");

@@ -75,7 +75,7 @@ final class LibpqSettings {
      * A value and its origin.
      *
      * @param value may be empty, which is a value as well
-     * @param origin begins a sentence about the value, such as {@code PGHOST}
+     * @param origin where the value comes from, worded as the subject of an error message, such as {@code PGHOST}
      */
     record Setting(String value, String origin) {}
 
@@ -110,7 +110,7 @@ final class LibpqSettings {
         return setting == null ? "" : setting.value();
     }
 
-    /** The directory where libpq looks for files of the user. A container's user often has no other home than HOME. */
+    /** The directory where libpq looks for the user's files. In a container, often only HOME names the user's home directory. */
     private Path home() {
         String named = environment.getOrDefault(WINDOWS ? "APPDATA" : "HOME", "");
         Path home = Path.of(named.isEmpty() ? System.getProperty("user.home") : named);

@@ -140,7 +140,10 @@ final class LibpqToDriver {
                 List.copyOf(warnings));
     }
 
-    /** The driver would ignore a property that it does not know, even one that protects the log-in. */
+    /**
+     * Copies a setting to its driver property. Refuses it if this driver lacks the property, because the driver would ignore
+     * it even if it protects the log-in.
+     */
     private void same(String name, String ofDriver) {
         Setting setting = settings.get(name);
         if (setting == null || setting.value().isEmpty()) {
@@ -176,8 +179,8 @@ final class LibpqToDriver {
     }
 
     /**
-     * Options from outside the URL are meant for all programs on this machine. The session replaces some of them by its
-     * own.
+     * Options from outside the URL are meant for all programs on this machine. So any of them that the session sets itself
+     * are dropped instead of refused.
      */
     private void options() {
         Setting options = settings.get("options");
@@ -215,7 +218,7 @@ final class LibpqToDriver {
     private void encryption() {
         String authorities = settings.value("sslrootcert");
         boolean ofSystem = authorities.equals("system");
-        // A factory of the user's own gets the settings of the certificate, and may use them.
+        // A custom SSL factory gets the certificate's settings, and may use them.
         boolean dropsCertificate = ofSystem && PGProperty.SSL_FACTORY.getOrNull(properties) == null;
         ClientCertificate.set(settings, dropsCertificate, properties).ifPresent(warnings::add);
         String mode = mode(ofSystem);
@@ -238,8 +241,8 @@ final class LibpqToDriver {
             refuse("sslcrldir", "asks for a list of revoked certificates");
             Path revoked = settings.certificates("root.crl");
             if (!ofSystem && Files.exists(revoked)) {
-                // This is only a warning: nobody has named this file for Highlander, and nodes of earlier versions run
-                // beside it.
+                // Only a warning: the user has not named this file for Highlander, and earlier versions run although
+                // the file exists.
                 warnings.add(new Problem(
                         "REVOCATIONS",
                         "The Java driver does not read " + revoked

@@ -2,7 +2,7 @@ package dev.highlander.postgres.internal.url;
 
 import java.util.List;
 
-/** The checks that all forms of a URL share. The argument {@code origin} begins the sentence of a refusal. */
+/** The checks that all forms of a URL share. The argument {@code origin} is the subject of the error message. */
 final class UrlChecks {
     private static final List<String> MODES =
             List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
