@@ -201,7 +201,10 @@ final class Cli {
         return new RunLast().execute(completed(parsed));
     }
 
-    /** Parses the line again with those options added. The line alone was valid, so any error is in a variable or the file. */
+    /**
+     * Parses the line again, with the options from variables and the configuration file added. The line alone was valid, so any
+     * error comes from an added option.
+     */
     private ParseResult completed(ParseResult parsed) {
         ParseResult given = parsed.subcommand();
         if (given == null || given.isUsageHelpRequested() || given.isVersionHelpRequested()) {
@@ -259,7 +262,10 @@ final class Cli {
         return ExitStatus.USAGE;
     }
 
-    /** Names the true source of a wrong value, because picocli takes variables and the file for part of the command line. */
+    /**
+     * Names the true source of a wrong value, because picocli sees values from variables and the file as command-line
+     * arguments.
+     */
     private String withOrigin(ParameterException e) {
         String message = String.valueOf(e.getMessage()).strip();
         if (e.getArgSpec() instanceof OptionSpec option) {

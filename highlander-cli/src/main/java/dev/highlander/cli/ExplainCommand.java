@@ -135,7 +135,7 @@ final class ExplainCommand extends PlaceCommand {
         }
     }
 
-    /** Measures the quickest of a few questions. Returns null if one is not answered. */
+    /** Returns the shortest round trip of a few requests to the lock service, or null if a request fails or times out. */
     private static @Nullable Duration roundTrip(Locks locks) throws InterruptedException {
         long best = Long.MAX_VALUE;
         for (int i = 0; i < QUESTIONS; i++) {

@@ -12,7 +12,7 @@ final class ManCommand implements Callable<Integer> {
     private final PrintStream out;
     private final Supplier<CommandLine> commands;
 
-    /** {@code commands} has all subcommands and their options. */
+    /** {@code commands} supplies the parser with all subcommands and their options. */
     ManCommand(PrintStream out, Supplier<CommandLine> commands) {
         this.out = out;
         this.commands = commands;

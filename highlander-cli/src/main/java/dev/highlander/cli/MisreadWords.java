@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds arguments that Java has decoded wrongly. Java replaces characters that do not belong to the locale, and all beyond ASCII
- * where the locale is not installed. The key would then change, and so would the command's arguments.
+ * Finds arguments that Java has decoded wrongly. Java replaces characters that the locale's charset lacks, and all non-ASCII
+ * characters if the locale is not installed. That would silently change the key or the command's arguments.
  */
 final class MisreadWords {
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -23,7 +23,7 @@ final class MisreadWords {
 
     private MisreadWords() {}
 
-    /** Returns a complaint about the first such word; empty if there is none. */
+    /** Returns an error message about the first misread variable or argument; empty if there is none. */
     static Optional<String> find(Map<String, String> environment, String... words) {
         for (String name : OptionNames.ALL) {
             String variable = Settings.variable(name);
@@ -34,7 +34,7 @@ final class MisreadWords {
         return Arrays.stream(words).anyMatch(MisreadWords::isSuspicious) ? compare(words) : Optional.empty();
     }
 
-    /** A question mark stands for a character that is not ASCII, or for itself. */
+    /** A question mark may be real, or Java's replacement for a non-ASCII character. */
     private static boolean isSuspicious(String word) {
         return word.indexOf('?') >= 0 || word.indexOf(REPLACEMENT) >= 0;
     }
@@ -48,7 +48,7 @@ final class MisreadWords {
             return Optional.empty(); // This system has no /proc.
         }
         Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
-        int first = given.size() - 1 - words.length; // there is a NUL behind the last one, too
+        int first = given.size() - 1 - words.length; // the last argument also ends in a NUL
         for (int i = 0; i < words.length && first >= 0; i++) {
             String read = new String(words[i].getBytes(charset), StandardCharsets.ISO_8859_1);
             if (isSuspicious(words[i]) && !read.equals(given.get(first + i))) {

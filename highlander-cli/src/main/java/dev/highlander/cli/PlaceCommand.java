@@ -20,7 +20,7 @@ abstract class PlaceCommand implements Callable<Integer> {
     @Mixin
     final Logging logging = new Logging();
 
-    /** Replaces the environment and the standard streams of this process. */
+    /** Sets the environment and the streams that the command uses instead of those of this process. */
     final void use(Map<String, String> variables, PrintStream answers, PrintStream messages) {
         environment = variables;
         out = answers;

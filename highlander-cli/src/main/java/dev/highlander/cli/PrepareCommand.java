@@ -18,8 +18,9 @@ import java.util.jar.JarFile;
 import picocli.CommandLine.Command;
 
 /**
- * {@code highlander prepare}. The launcher runs it in a JVM that writes an archive of its classes when it ends. This
- * command loads the classes of other commands: by running them briefly, or by name if they need a server.
+ * {@code highlander prepare}. The launcher runs it in a JVM that writes an archive of its classes when it ends. This command
+ * loads the classes of the other commands. It runs a command briefly where it can, and loads classes that need a server by
+ * name.
  */
 @Command(
         name = "prepare",

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Asks nodes to do something, and names those that don't answer. */
+/** Sends a request to the nodes, and warns of each node that does not answer. */
 abstract class RequestCommand extends PlaceCommand {
-    /** The user who asks, for the logs of the nodes. */
+    /** The user and host that send the request, for the logs of the nodes. */
     static String asker() {
         return System.getProperty("user.name") + " on " + Node.here().lastingName();
     }

@@ -115,7 +115,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         return ExitStatus.OK;
     }
 
-    /** All namespaces share the same tables, because a key's id there includes its namespace. */
+    /** All namespaces share the same tables, because the id of a key includes its namespace. */
     private String tables(String name) {
         for (String option : List.of("namespace", "schema", "grant-to")) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {

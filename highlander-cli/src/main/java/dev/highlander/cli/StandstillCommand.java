@@ -60,7 +60,7 @@ abstract class StandstillCommand extends RequestCommand {
         }
     }
 
-    /** The node or the key. */
+    /** The name of the node or key that the user gave. */
     abstract String name();
 
     private static String given(String name, String what, String example) {
@@ -119,7 +119,7 @@ abstract class StandstillCommand extends RequestCommand {
         return kind == Kind.NODE || StatusCommand.isAbout(Key.parse(name()), where.namespace(), row.key());
     }
 
-    /** A node without a name of its own is shown with the number of its process. */
+    /** Also matches {@code name:pid}, because a node without {@code --node} is named after its host and process id. */
     private static boolean isCalled(String node, String name) {
         return node.equals(name) || node.matches(Pattern.quote(name) + ":\\d+");
     }

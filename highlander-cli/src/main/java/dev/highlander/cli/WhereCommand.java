@@ -85,7 +85,7 @@ final class WhereCommand extends PlaceCommand {
         return ExitStatus.NOT_HELD;
     }
 
-    /** Lock files and tables don't say whether the child runs, but its node does. */
+    /** Completes {@code row} with the holder's own answer, because lock files and tables don't show whether the child runs. */
     private static StatusSource.Row completed(
             StatusSource.Row row, Optional<Location> location, Optional<String> address) {
         OptionalLong token = location.map(Location::token).orElse(OptionalLong.empty());

@@ -34,7 +34,10 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
         move(home);
     }
 
-    /** Kills the group if this process can't leave it. Both then die now, instead of at the command's next kill. */
+    /**
+     * Kills the group if the command has started and this process can't leave. This process and the command then die at once.
+     * Otherwise a later kill of the command would take this process with it.
+     */
     private void leave(boolean started) throws IOException {
         try {
             leave();
@@ -55,8 +58,9 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
     }
 
     /**
-     * Enters the group, starts the command, and leaves again. A helper program in between would change the command's
-     * environment and the report of a failed start. A guard that kills meanwhile moves this process out first.
+     * Enters the group, starts the command, and leaves again. Starting through a helper program instead would change the
+     * command's environment and the error of a failed start. If the guard kills the group meanwhile, it moves this process out
+     * first.
      */
     @Override
     public Process start(ProcessBuilder command) throws IOException {

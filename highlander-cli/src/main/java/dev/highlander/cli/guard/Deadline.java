@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Keeps telling a guard until when the command may run without a further order. */
+/** Repeatedly sends a guard its deadline: the time at which the guard kills the command unless a later deadline arrives. */
 final class Deadline {
-    /** A longer term counts as endless. A term of lock files has no end. */
+    /** A term with more time left than this gets no deadline. With lock files, a term never expires. */
     private static final Duration FOR_EVER = Duration.ofDays(365);
     /** Rounding alone can move the deadline by this much. */
     private static final long JITTER_CENTIS = 2;
@@ -25,7 +25,7 @@ final class Deadline {
     private final Duration margin;
     private final Guard guard;
     private long toldCentis = Long.MIN_VALUE;
-    /** Containers of older LXC versions count uptime in whole seconds. One reading with a fraction rules that out. */
+    /** Containers of older LXC versions count uptime in whole seconds. False once a reading has had a fraction. */
     private boolean inWholeSeconds = true;
 
     Deadline(Term term, Duration margin, Guard guard) {
@@ -49,7 +49,7 @@ final class Deadline {
         if (inWholeSeconds) {
             untilCentis -= untilCentis % 100; // a clock in whole seconds lags, so the guard would kill late
         }
-        // After the term has ended, the last deadline stays.
+        // Once the term has ended, the guard keeps the last deadline that it got.
         if (!left.isZero() && Math.abs(untilCentis - toldCentis) > JITTER_CENTIS) {
             toldCentis = untilCentis;
             guard.order("until " + untilCentis);
@@ -58,7 +58,7 @@ final class Deadline {
         return next.compareTo(SHORTEST) < 0 ? SHORTEST : next.compareTo(LONGEST) > 0 ? LONGEST : next;
     }
 
-    /** Whether the guard kills the command now, or has done so. */
+    /** Whether the last deadline that was sent has passed, so that the guard kills the command or has killed it. */
     synchronized boolean hasPassed() throws IOException {
         return toldCentis != Long.MIN_VALUE && nowCentis() >= toldCentis;
     }

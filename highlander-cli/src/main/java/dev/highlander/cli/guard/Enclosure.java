@@ -24,7 +24,7 @@ interface Enclosure {
         return Optional.of(started.toHandle());
     }
 
-    /** The helper processes that keep the enclosure alive. They are killed with it, and get no other signals. */
+    /** The helper processes that keep the enclosure alive. They are killed with the enclosure, and get no other signals. */
     default Set<ProcessHandle> keepers(Process started) {
         return Set.of();
     }

@@ -11,7 +11,7 @@ interface Enclosures {
     /**
      * Creates the enclosure for one term.
      *
-     * @param cookie the unique word of the term
+     * @param cookie the unique text that marks the processes of this term
      */
     Enclosure enclose(String cookie) throws IOException;
 

@@ -10,7 +10,7 @@ interface Guard {
     /** The guard itself was killed. */
     String KILLED = "killed";
 
-    /** Stands in where no guard is available. */
+    /** Does nothing. Used where no guard is available. */
     Guard NOBODY = new Guard() {};
 
     default boolean isAlive() {
@@ -23,19 +23,22 @@ interface Guard {
     }
 
     /**
-     * Whether other nodes take the guard's death for the command's. The command then must not outlive it, even for the
-     * grace.
+     * Whether other nodes treat the guard's death as proof that the command is dead. If so, the command must be killed without
+     * a grace when the guard dies.
      */
     default boolean isWatched() {
         return false;
     }
 
-    /** Whether other nodes watch an earlier guard instead of this one. No command may start under such a guard. */
+    /**
+     * Whether other nodes still watch an earlier guard, because this guard has not been announced to them. No command may start
+     * under such a guard.
+     */
     default boolean isUnheardOf() {
         return false;
     }
 
-    /** Sends orders, one a line. A dead guard is reported by {@link #failed}, not here. */
+    /** Sends orders to the guard, one per line. A dead guard is reported by {@link #failed}, not here. */
     default void order(String lines) {}
 
     /** Tells the guard that nothing is left to guard. */

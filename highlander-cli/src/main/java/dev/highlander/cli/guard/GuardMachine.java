@@ -19,10 +19,10 @@ final class GuardMachine {
     /**
      * The processes to guard in one term.
      *
-     * @param cookie the term's word in the environment of its processes
+     * @param cookie the unique text that marks the term's processes in their environment
      * @param wrapper the process id of highlander, if it could be mistaken for a process of the command
      * @param group the control group of the command
-     * @param mark the mark in the limits of the command's processes; empty for none
+     * @param mark the mark in the resource limits of the command's processes; empty for none
      * @param namespace whether the command is in a process id namespace
      * @param command the process id of the command; empty before it is known, and once it was killed or has ended
      */
@@ -34,7 +34,7 @@ final class GuardMachine {
             boolean namespace,
             OptionalLong command) {}
 
-    /** An action for the guard's process. Several are carried out in order. */
+    /** An action for the guard's process. The actions of a list are carried out in order. */
     sealed interface Action {
         /** Tell highlander that the deadline has passed. */
         record Expired() implements Action {}
@@ -145,7 +145,7 @@ final class GuardMachine {
         return List.of(new Action.Expired(), kill());
     }
 
-    /** Handles the end of the orders, which means that highlander is dead. */
+    /** Handles the end of the guard's input, which means that highlander is dead. */
     List<Action> orphaned(long nowCentis) {
         if (target == null) {
             return List.of(new Action.End());
@@ -166,7 +166,7 @@ final class GuardMachine {
                 : List.of(kill(), new Action.Tidy(present), new Action.End());
     }
 
-    /** The parent of the first process of the command's namespace; empty if there is no such command now. */
+    /** The parent of the first process of the command's namespace; empty if no command runs in a namespace. */
     OptionalLong outsideOfNamespace() {
         KillTarget present = target;
         return present != null && present.namespace ? present.command : OptionalLong.empty();

@@ -20,9 +20,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The main class of a guard that listens for other nodes, which a shell can't do. The first order is
- * {@code listen ADDRESS RUN}; a {@link GuardMachine} handles the rest, term after term. The guard ends when the orders
- * have ended and the command is dead. Only then does its address refuse connections.
+ * The main class of a guard that listens for other nodes, which a shell can't do. The first order is {@code listen ADDRESS
+ * RUN}; a {@link GuardMachine} handles the rest, term after term. The guard ends when its input is closed and the command is
+ * dead. Only then does its address refuse connections.
  */
 public final class GuardMain {
     /** How long to wait for an earlier guard at the same address, which ends once its command is dead. */
@@ -30,7 +30,7 @@ public final class GuardMain {
 
     private static final long BIND_RETRY_NANOS = 50_000_000L;
     private static final long AGAIN_NANOS = 50_000_000L;
-    /** The waits are short, since they stand still while the machine is suspended. */
+    /** Keeps each wait short, because a wait does not count the time for which the machine is suspended. */
     private static final long LONGEST_WAIT_CENTIS = 200;
 
     private static final long FIRST_LOOK_CENTIS = 1;
@@ -132,7 +132,7 @@ public final class GuardMain {
                 orders.add(now -> machine.order(order, now));
             }
         } catch (IOException e) {
-            // A broken pipe ends the orders too.
+            // A broken pipe counts as the end of the input.
         } finally {
             orders.add(machine::orphaned);
         }
@@ -147,8 +147,8 @@ public final class GuardMain {
     }
 
     /**
-     * Finds the processes of the namespace while the command runs. The parent of the first one dies with highlander, and
-     * nothing leads to them afterwards. Returns false while the first process or the command has not started.
+     * Finds the processes of the namespace while the command runs. They can't be found later, because the parent of the
+     * namespace's first process dies with highlander. Returns false while the first process or the command has not started.
      */
     private boolean findInside() {
         OptionalLong outside = machine.outsideOfNamespace();
@@ -166,7 +166,7 @@ public final class GuardMain {
                 carryOut(action);
                 return;
             } catch (RuntimeException | Error e) {
-                LockSupport.parkNanos(AGAIN_NANOS); // retry after any error: only the guard is left to kill
+                LockSupport.parkNanos(AGAIN_NANOS); // retry after any error: only the guard can still kill
             }
         }
     }

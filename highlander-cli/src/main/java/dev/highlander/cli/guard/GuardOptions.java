@@ -73,7 +73,8 @@ public final class GuardOptions implements Settings.Aware {
     /**
      * The address at which the guard listens; null for none. Only nodes on Postgres ask a guard.
      *
-     * @throws FailedException if {@code --listen} is given with another lock service, whose option does not outrank it
+     * @throws FailedException if {@code --listen} is given with another lock service, unless the option that chooses the lock
+     *     service has higher precedence
      */
     @Nullable
     public ListenAddress listen(PlaceOptions where) {
@@ -91,7 +92,7 @@ public final class GuardOptions implements Settings.Aware {
         return null;
     }
 
-    /** Creates the source of guards for the command of {@code key}. They listen at {@code address}, unless it is null. */
+    /** Creates the factory of guards for the command of {@code key}. The guards listen at {@code address}, unless it is null. */
     public Guards guards(Key key, @Nullable ListenAddress address, Map<String, String> environment) {
         return new Guards(key, choice, address, environment);
     }

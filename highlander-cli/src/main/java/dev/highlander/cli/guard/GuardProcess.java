@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of a guard, with pipes for orders and answers, one a line. If {@code setsid} exists, the guard has its own
+ * The process of a guard, with pipes for orders and answers, one per line. If {@code setsid} exists, the guard has its own
  * session. Then neither a terminal's signals nor a stop of the process group reach it.
  */
 final class GuardProcess {
@@ -129,7 +129,9 @@ final class GuardProcess {
         }
     }
 
-    /** Ends the orders, as the death of this process would, and waits for the guard to end. */
+    /**
+     * Closes the guard's input, as the death of this process would, and waits until the guard has killed the command and ended.
+     */
     void strike() throws InterruptedException {
         try {
             orders.close();

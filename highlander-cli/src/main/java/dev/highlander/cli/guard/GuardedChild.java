@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /** A running command, with all processes that it has started. It has ended when none of them is left. */
 final class GuardedChild implements Child, SignalForwarder.Target {
-    /** Hears that the guard has died, or has killed the command. */
+    /** Called when the guard has died, or has killed the command. */
     @FunctionalInterface
     interface Alarm {
         void raise(String what, boolean stopping);
@@ -79,7 +79,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         Runnable work = () -> {
             boolean stops = stopping.isDone();
             if (guard.isWatched()) {
-                killAll(); // other nodes may already take the command for dead
+                killAll(); // other nodes may already assume that the command is dead
             }
             alarm.raise(what, stops);
         };
@@ -105,7 +105,10 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         }
     }
 
-    /** The guard kills at the same moment. After a freeze of both, the command ends by whichever resumes first. */
+    /**
+     * Kills the command at the deadline, as the guard does. If this process and the guard were both frozen, the first to resume
+     * kills the command.
+     */
     private void killIfLate() {
         try {
             if (!killed && deadline.hasPassed()) {
@@ -144,14 +147,14 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         tree.close();
         int status = tree.process().exitValue();
         if (endedWithItsGuard()) {
-            // The term has ended, not the command's work. Report a stop, once it has been requested.
+            // The command did not end by itself. Report it as stopped, but only once the stop has been requested.
             var unused = stopping.thenRun(() -> ended.complete(Exit.stopped().withStatus(status)));
         } else {
             ended.complete(outcome(status));
         }
     }
 
-    /** {@code onExit} would need a thread at the end. */
+    /** Blocks instead of using {@code onExit}, which needs a new thread when the command ends. None may be available then. */
     private void awaitCommand() {
         while (true) {
             try {
@@ -241,7 +244,10 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         killAll();
     }
 
-    /** Once the command itself is dead, {@link #awaitRest} kills the rest. More looks at all processes would delay it. */
+    /**
+     * Leaves the remaining processes to {@link #awaitRest} if the command is already dead. A second scan of all processes would
+     * only delay that method.
+     */
     private void killAll() {
         killed = true;
         if (tree.process().isAlive()) {

@@ -24,9 +24,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command with a {@link Guard}. Both are started anew for each term. The command shares the standard streams and the
- * process group of this process, so that a terminal stays its terminal. Its descendants are found by a cookie in their
- * environment, and by its {@link Enclosure}.
+ * A command with a {@link Guard}. The command is started anew for each term, and so is the guard unless it listens. The command
+ * shares the standard streams and the process group of this process, so it keeps the controlling terminal. The command's
+ * descendants are found by its {@link Enclosure}, and by a cookie: a unique text in their environment.
  */
 public final class GuardedCommand implements TermStart {
     private static final long POLL_NANOS = 10_000_000L;
@@ -46,9 +46,9 @@ public final class GuardedCommand implements TermStart {
      * The command to run, and its settings.
      *
      * @param key the key that the command needs
-     * @param scope tells the key from other keys on this machine
-     * @param sameMachine whether all holders are on this machine. An earlier one may die before its guard has killed its
-     *     command, so a start waits for that command
+     * @param scope distinguishes the key from other keys on this machine
+     * @param sameMachine whether all holders are on this machine. An earlier holder may die before its guard has killed its
+     *     command, so a start waits until that command is dead
      * @param lease determines when the guard kills
      * @param grace how long the processes that the command leaves behind may take to end
      * @param launch prepares the command's process
@@ -111,7 +111,7 @@ public final class GuardedCommand implements TermStart {
     private void callOff() throws InterruptedException {
         guardFailed(Guard.KILLED, false);
         while (true) {
-            TimeUnit.DAYS.sleep(1); // until the start is called off
+            TimeUnit.DAYS.sleep(1); // until an interrupt cancels the start
         }
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes the guards of a command: one for each term, or one for all terms if it listens for other nodes. */
 public final class Guards {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    /** Long enough for another guard to start. */
+    /** How long this node leaves the key to others after its guard has died. Long enough for another guard to start. */
     private static final Duration ASIDE = Duration.ofSeconds(1);
 
     private static final long LOOK_MILLIS = 10;
@@ -155,8 +155,8 @@ public final class Guards {
     }
 
     /**
-     * Gives back a granted key, because other nodes may expect the dead guard for the coming term. The next grant
-     * announces the new guard.
+     * Releases the key if it is granted, because the dead guard may have been announced to other nodes for the coming term. The
+     * next grant announces the new guard.
      */
     private void standAside() throws InterruptedException {
         Singleton run = Highlander.find(key).orElse(null);

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A guard that also listens for other nodes: a small JVM, {@link GuardMain}, for all terms of this process. Its address
- * refuses connections once it is dead, and it ends only after the command.
+ * A guard that also listens for other nodes: a small JVM, {@link GuardMain}, for all terms of this process. Its address refuses
+ * connections once it is dead, and it exits only after the command is dead.
  */
 final class ListeningGuard {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
@@ -47,7 +47,7 @@ final class ListeningGuard {
         process = GuardProcess.start(
                 words(),
                 environment,
-                builder -> builder.directory(new File("/")), // so that no file system is kept mounted
+                builder -> builder.directory(new File("/")), // so that the guard blocks no unmount
                 this::answered);
         process.ended().thenRun(() -> tell(Guard.KILLED));
     }

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the processes that carry a word in the variable {@value #VARIABLE}. These are all descendants of a command,
- * including orphans, unless they have cleared their environment.
+ * Finds the processes that carry a cookie in the environment variable {@value #VARIABLE}. These are all descendants of a
+ * command, including orphans, unless they have cleared their environment.
  */
 final class MarkedProcesses {
     static final String VARIABLE = "HIGHLANDER_GUARD";
@@ -41,14 +41,14 @@ final class MarkedProcesses {
     }
 
     /**
-     * The processes whose {@value #VARIABLE} contains {@code word}. Zombies have no environment and are not listed. A
-     * process also has none during an {@code exec}, so look twice.
+     * The processes whose {@value #VARIABLE} contains {@code word}. Zombies have no environment and are not listed. A process
+     * also has no environment during an {@code exec}, so callers must repeat an empty search.
      */
     static List<ProcessHandle> of(String word) throws IOException {
         return find(process -> carries(process, word));
     }
 
-    /** The processes whose mark of {@link PortableEnclosures} begins with {@code mark}. Zombies keep their mark. */
+    /** The processes whose mark (see {@link PortableEnclosures}) begins with {@code mark}. Zombies keep their mark. */
     static List<ProcessHandle> withLimit(String mark) throws IOException {
         return find(process -> {
             try {
@@ -65,7 +65,7 @@ final class MarkedProcesses {
         return at < 0 ? "" : limits.substring(at + LOCKS.length()).strip().split("\\s", 2)[0];
     }
 
-    /** Uses a plain stream, because a handover waits for this, and a channel is much slower until its code is compiled. */
+    /** Uses a plain stream, because a channel is much slower until the JIT has compiled it. That would delay each handover. */
     private static String read(Path file) throws IOException {
         try (InputStream in = new FileInputStream(file.toFile())) {
             return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
@@ -88,7 +88,10 @@ final class MarkedProcesses {
         return found;
     }
 
-    /** The kernel's threads: a machine has up to thousands, and a look at each of them would delay a start and a stop. */
+    /**
+     * The ids of the kernel's threads, which a search skips. There may be thousands, and reading each would delay starts and
+     * stops.
+     */
     static Set<String> ofKernel() {
         try {
             long flags = Long.parseLong(fields(PROC.resolve("2"))[FLAGS]);
@@ -133,7 +136,7 @@ final class MarkedProcesses {
         }
     }
 
-    /** A zombie does not live, although {@link ProcessHandle#isAlive} says so. */
+    /** Like {@link ProcessHandle#isAlive}, but false for a zombie. */
     static boolean lives(ProcessHandle process) {
         if (!process.isAlive()) {
             return false;
@@ -157,7 +160,7 @@ final class MarkedProcesses {
         return fields[0].equals("Z") || fields[0].equals("X");
     }
 
-    /** The main thread has ended, and others run on. */
+    /** Whether the main thread has ended while other threads still run. */
     private static boolean isWithoutMainThread(String[] fields) {
         return isEnded(fields) && Integer.parseInt(fields[THREADS]) > 1;
     }

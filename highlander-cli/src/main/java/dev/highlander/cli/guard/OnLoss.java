@@ -4,7 +4,7 @@ import dev.highlander.supervisor.StopReason;
 
 /** How to stop a command after its key is lost. Another node may start the command soon. */
 enum OnLoss {
-    /** Asks the command to end, and kills it when the shortened grace is over. */
+    /** Asks the command to end, and kills it when the shortened grace expires. */
     TERM,
     /** Kills the command at once. */
     KILL;

@@ -147,7 +147,7 @@ final class PidNamespaces implements Enclosures {
             return Optional.of("namespace yes");
         }
 
-        /** Records the first process now. Nothing leads to it once the guard has killed its parent. */
+        /** Records the first process now. It can't be found once the guard has killed its parent. */
         @Override
         public void look() {
             Process process = outside;

@@ -13,18 +13,21 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks processes instead of enclosing them. A process inherits its limits, so a number there identifies the command's
- * descendants. That works even for a daemon that has overwritten its environment and left its parents and its session.
- * The number is the soft limit of file locks, which Linux has ignored since 2.4.25.
+ * Marks processes instead of enclosing them. A process inherits its resource limits, so a unique number in a limit identifies
+ * the command's descendants. That works even for a daemon that has overwritten its environment and left its parents and its
+ * session. The number is the soft limit of file locks, which Linux has ignored since 2.4.25.
  *
- * <p>This process bears the mark itself, and the command inherits it. Guards are started without it.
+ * <p>This process sets the mark on itself, and the command inherits it. Guards are started without the mark.
  */
 final class PortableEnclosures implements Enclosures {
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final Path LIMITS_OF_FIRST = Path.of("/proc/1/limits");
     private static final String UNLIMITED = "unlimited";
-    /** The length of the outermost highlander's mark. A nested one appends digits, so the outer guard still finds all. */
+    /**
+     * The length of the outermost highlander's mark. A nested highlander appends digits, so the outer guard still finds all
+     * processes by the prefix.
+     */
     private static final int DIGITS = 12;
 
     private static final int DIGITS_INSIDE = 18; // the number has 64 bits
@@ -121,7 +124,7 @@ final class PortableEnclosures implements Enclosures {
                 + (mark.isEmpty() ? "and their parents, since prlimit can't mark them" : "a mark, and their parents");
     }
 
-    /** Processes with a mark. */
+    /** The processes that carry {@code mark}. */
     record Marked(String mark) implements Enclosure {
         @Override
         public Optional<String> order() {

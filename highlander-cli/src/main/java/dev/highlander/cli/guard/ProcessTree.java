@@ -9,8 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * A command with all processes that it has started: its descendants, the carriers of its cookie, and the members of its
- * enclosure.
+ * A command with all processes that it has started: its descendants, the processes with its cookie in their environment, and
+ * the members of its enclosure.
  */
 final class ProcessTree {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
@@ -50,7 +50,7 @@ final class ProcessTree {
         return command.filter(MarkedProcesses::lives);
     }
 
-    /** Signals each process, parents first, so that a shell does not start its next command when the present one dies. */
+    /** Signals each process, parents first, so that a shell does not start its next command when the current command dies. */
     void ask(Consumer<ProcessHandle> how) {
         Set<ProcessHandle> rest = rest();
         Set<ProcessHandle> keepers = enclosure.keepers(process);
@@ -82,8 +82,8 @@ final class ProcessTree {
     }
 
     /**
-     * Whether highlander itself has started the process, such as a script, which inherits the mark. As process 1,
-     * highlander also adopts orphans and can't tell them apart.
+     * Whether {@code member} is not part of the command, but a helper of highlander that inherited the mark, such as a script.
+     * Always false if highlander is process 1: it then also adopts the command's orphans, which look the same.
      */
     private boolean isBeside(ProcessHandle member) {
         ProcessHandle self = ProcessHandle.current();
@@ -102,14 +102,14 @@ final class ProcessTree {
         return !process.isAlive() && !isKnownToLive() && rest().isEmpty() && enclosure.isEmpty();
     }
 
-    /** Spares a look at all processes of the machine while one is left, which may be for the whole grace. */
+    /** Whether a known process still lives. This avoids scanning all processes of the machine, possibly throughout the grace. */
     private boolean isKnownToLive() {
         synchronized (known) {
             return known.stream().anyMatch(one -> one.pid() != process.pid() && MarkedProcesses.lives(one));
         }
     }
 
-    /** Prepares a kill. Call this again and again while the command runs. */
+    /** Records the processes that a later kill needs. Call this repeatedly while the command runs. */
     void look() {
         enclosure.look();
     }
@@ -119,9 +119,9 @@ final class ProcessTree {
     }
 
     /**
-     * The living processes of the tree, except the one that was started. If the search fails, returns the last known ones
-     * and the started one, so that the tree never seems empty. Processes without the cookie are found while they descend
-     * from a known one.
+     * The living processes of the tree, except {@code process}. If the search fails, returns the last known processes and
+     * {@code process}, so that the tree never seems empty. A process without the cookie is found as long as it descends from a
+     * known process.
      */
     Set<ProcessHandle> rest() {
         synchronized (known) {

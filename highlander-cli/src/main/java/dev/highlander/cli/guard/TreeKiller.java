@@ -14,7 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Kills a command with all its processes, for the guard in a JVM. It uses the same means as {@code guard.sh}. */
+/** Kills a command with all its processes, on behalf of the JVM guard. It uses the same means as {@code guard.sh}. */
 final class TreeKiller {
     /** A process shows no environment during an {@code exec}, so an empty search is repeated. */
     private static final int EMPTY_LOOKS = 3;
@@ -29,7 +29,7 @@ final class TreeKiller {
 
     private TreeKiller() {}
 
-    /** Runs the code once in advance. Its first use takes milliseconds, in which a command would go on. */
+    /** Loads the code for a kill in advance. Its first run takes milliseconds, during which the command would keep running. */
     static void rehearse() {
         kill(
                 new KillTarget(
@@ -62,15 +62,15 @@ final class TreeKiller {
                 LockSupport.parkNanos(looks < PATIENT_LOOKS ? PAUSE_NANOS : LONG_PAUSE_NANOS);
             }
         }
-        // No look finds the first process of a namespace, or a descendant whose parent is dead.
+        // The searches above miss the first process of a namespace and orphaned descendants, so wait for them here.
         while (killed.stream().anyMatch(MarkedProcesses::lives)) {
             LockSupport.parkNanos(FIRST_LOOK_NANOS);
         }
     }
 
     /**
-     * Kills the command before any search, since it may write until it is dead. Its descendants are listed first only if
-     * no group or mark leads to them. Returns these descendants, or the known processes of the namespace.
+     * Kills the command before any search, since it may write until it is dead. Its descendants are listed first only if no
+     * control group or mark can find them later. Returns these descendants, or the known processes of the namespace.
      */
     private static List<ProcessHandle> killCommand(KillTarget target, List<ProcessHandle> known) {
         ProcessHandle command = target.command().isPresent()
@@ -93,8 +93,8 @@ final class TreeKiller {
 
     /**
      * Completes {@code known} with the first process of a namespace, and then its children, which include the command.
-     * {@code outside} is the parent of the first process. It is used only until that process is known, because its id may
-     * be reused later.
+     * {@code outside} is the parent of the first process. It is used only until the first process is known, because the id of
+     * {@code outside} may be reused later.
      */
     static List<ProcessHandle> inside(@Nullable ProcessHandle outside, List<ProcessHandle> known) {
         List<ProcessHandle> inside = new ArrayList<>(known);
@@ -108,8 +108,8 @@ final class TreeKiller {
     }
 
     /**
-     * Kills a namespace: first the command, since it may write until it is dead, then the processes that need a search.
-     * All die with the first process, but its children would write until then, so they are killed directly.
+     * Kills a namespace: first the command, since it may write until it is dead, then the processes that need a search. All
+     * processes die with the first process. Its children are still killed directly, because they could write until then.
      *
      * @param inside the result of {@link #inside}
      */
@@ -127,8 +127,8 @@ final class TreeKiller {
     }
 
     /**
-     * The children of a process with one thread. This asks the kernel, because Java would look through all processes of the
-     * machine, and the command writes meanwhile.
+     * The children of a process with one thread. Reads the kernel's list, because Java would scan all processes of the machine
+     * while the command keeps writing.
      */
     static List<ProcessHandle> children(ProcessHandle parent) {
         Path list = Path.of("/proc/" + parent.pid() + "/task/" + parent.pid() + "/children");
@@ -151,8 +151,8 @@ final class TreeKiller {
     }
 
     /**
-     * Kills the carriers of the mark or the cookie, and their descendants unless the target is held. Adds them to
-     * {@code killed}.
+     * Kills the processes with the mark or the cookie, and adds them to {@code killed}. Without a control group or mark, also
+     * kills their descendants. Returns true if any process was found, or the search failed.
      */
     private static boolean killCarriers(KillTarget target, Set<ProcessHandle> killed) {
         try {
@@ -171,7 +171,7 @@ final class TreeKiller {
         }
     }
 
-    /** The marked processes, without highlander. It bears the mark too, and is the guard's parent while it lives. */
+    /** The marked processes, without highlander. Highlander has the mark too, and is recognized as the guard's parent. */
     private static List<ProcessHandle> withLimit(KillTarget target) throws IOException {
         if (target.mark().isEmpty()) {
             return List.of();
@@ -206,7 +206,7 @@ final class TreeKiller {
         }
     }
 
-    /** Moves highlander out of the group, where it is while it starts the command. */
+    /** Moves highlander out of the group, so that the kill spares it. Highlander is in the group while it starts the command. */
     private static void moveOut(OptionalLong wrapper, Path group) throws IOException {
         if (wrapper.isPresent()) {
             String pid = Long.toString(wrapper.getAsLong());

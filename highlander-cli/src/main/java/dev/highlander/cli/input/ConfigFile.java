@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of options, a line {@code name=value} each, as {@link Properties} reads them.
+ * A file with one option per line, as {@code name=value} in the format of {@link Properties}.
  *
  * @param path the file
  * @param values its values, by the names of the options without dashes
@@ -49,7 +49,10 @@ record ConfigFile(Path path, Properties values) {
                 + why + ". Correct it, or give --config another one.");
     }
 
-    /** Refuses syntax of other file formats, such as quotes. It would become part of the value, and so make another key. */
+    /**
+     * Refuses syntax of other file formats, such as quotes. Such syntax would become part of the value, and could change the
+     * key.
+     */
     private void refuseOtherForms(String text) {
         boolean goesOn = false;
         for (String line : text.lines().toList()) {
@@ -90,7 +93,7 @@ record ConfigFile(Path path, Properties values) {
         }
     }
 
-    /** Refuses to replace a value by a later one. */
+    /** Returns properties that refuse a name that occurs twice. */
     private static Properties once(Path path) {
         return new Properties() {
             @Override

@@ -80,7 +80,7 @@ public final class Converters {
         return Integer.parseInt(text);
     }
 
-    /** One of a few words, in lower case and with dashes. It iterates over all of them, for the shell's completion. */
+    /** Reads an enum constant, written in lower case with dashes. The iterator lists all choices for shell completion. */
     public abstract static class OfChoice<E extends Enum<E>> extends Reader<E> implements Iterable<String> {
         private final Map<String, E> choices = new LinkedHashMap<>();
 

@@ -3,8 +3,8 @@ package dev.highlander.cli.input;
 import java.util.Set;
 
 /**
- * The names of the options of all commands. Each can also be a variable. They are listed here because inspecting all
- * commands would add 0.1 s to each start. A test compares the list with the commands.
+ * The names of the options of all commands. Each option can also be set by a variable. The names are listed here because
+ * inspecting all commands would add 0.1 s to each start. A test compares the list with the commands.
  */
 public final class OptionNames {
     public static final Set<String> ALL = Set.of(

@@ -21,8 +21,8 @@ public final class Passwords {
     private Passwords() {}
 
     /**
-     * Adds the password of the environment to a {@code url} that has none. The password file is read before each
-     * connection, unless others can read it too: libpq ignores such a file as well.
+     * Adds the password of the environment to a {@code url} that has none. Without such a password, the driver reads the
+     * password file before each connection. Like libpq, this method disables a password file that other users can access.
      */
     public static DatabaseUrl complete(DatabaseUrl url, Map<String, String> environment, Consumer<String> warnings) {
         if (url.properties().containsKey("password")) {
@@ -64,12 +64,12 @@ public final class Passwords {
         return permission.name().startsWith("OWNER_");
     }
 
-    /** Refuses a file with a password that others can read; its group may read it if root owns it. */
+    /** Refuses a configuration file with a password if other users can read it. Group access is allowed if root owns the file. */
     public static void refuseReadable(Path file) {
         refuseReadable("The configuration file", file, ", or put the password into ~/.pgpass");
     }
 
-    /** Does the same for any file with a secret. {@code otherwise} is a second remedy for the message. */
+    /** Refuses any file with a secret if other users can read it. {@code otherwise} is a second remedy for the message. */
     public static void refuseReadable(String what, Path file, String otherwise) {
         try {
             PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);

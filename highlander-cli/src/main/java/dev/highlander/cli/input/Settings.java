@@ -21,9 +21,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Reads the options that a command line leaves open from variables and from a file, and remembers the source of each.
- * An option {@code --connect-timeout} is the variable {@code HIGHLANDER_CONNECT_TIMEOUT} and the line
- * {@code connect-timeout=...} of the file.
+ * Fills in missing options from variables and from a file, and remembers the source of each option. An option
+ * {@code --connect-timeout} is the variable {@code HIGHLANDER_CONNECT_TIMEOUT} and the line {@code connect-timeout=...} of the
+ * file.
  */
 public final class Settings {
     /** A class with options that needs to know their sources. */
@@ -31,7 +31,7 @@ public final class Settings {
         void settings(Settings settings);
     }
 
-    /** The place where an option is given. A value from an earlier place wins over one from a later place. */
+    /** The source of an option's value, from the highest precedence to the lowest. */
     public enum Origin {
         COMMAND_LINE,
         ENVIRONMENT,
@@ -41,7 +41,10 @@ public final class Settings {
 
     private static final String PREFIX = "HIGHLANDER_";
     private static final String CONFIG = "config";
-    /** The variables that tell a command about its term. Inside such a command, they do not count as options. */
+    /**
+     * The variables that {@code highlander run} sets for its command. A highlander inside that command does not read them as
+     * options.
+     */
     private static final Set<String> OF_A_TERM = Set.of(PREFIX + "KEY", PREFIX + "NODE");
 
     /** These values of HIGHLANDER_LOCKS are for the property {@code highlander.locks} of a Spring application. */
@@ -117,7 +120,7 @@ public final class Settings {
 
     private void fromEnvironment(OptionSpec option, Map<String, String> environment) {
         String variable = variable(name(option));
-        String value = environment.getOrDefault(variable, "").strip(); // as in the file
+        String value = environment.getOrDefault(variable, "").strip(); // values in the file are stripped too
         boolean ofATerm = environment.containsKey(TOKEN) && OF_A_TERM.contains(variable);
         boolean ofSpring = variable.equals(PREFIX + "LOCKS") && OF_SPRING.contains(value.toLowerCase(Locale.ROOT));
         if (!value.isEmpty() && !ofATerm && !ofSpring) {
@@ -230,9 +233,7 @@ public final class Settings {
         return setting == null ? "--" + name : setting.shown;
     }
 
-    /**
-     * Whether {@code name}, which contradicts {@code other}, counts since it was given in an earlier place.
-     */
+    /** Whether the option {@code name} comes from a source with higher precedence than the option {@code other}. */
     public boolean outranks(String name, String other) {
         return origin(name).compareTo(origin(other)) < 0;
     }

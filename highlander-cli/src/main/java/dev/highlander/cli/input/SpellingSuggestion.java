@@ -8,7 +8,10 @@ import java.util.Optional;
 public final class SpellingSuggestion {
     private SpellingSuggestion() {}
 
-    /** The candidate that can be reached by the fewest changes of a letter, if a third of the letters stay right. */
+    /**
+     * The candidate with the smallest edit distance. Empty if that distance is more than 1 and more than a third of the name's
+     * length.
+     */
     public static Optional<String> of(String name, Collection<String> candidates) {
         return candidates.stream()
                 .sorted()

@@ -1,5 +1,5 @@
 /**
- * Reads the user's input from the command line, variables and files, and words the messages about its mistakes.
+ * Reads the user's input from the command line, variables and files, and builds the error messages for invalid input.
  *
  * <p>Options are declared and checked elsewhere, in the class that uses them: a command, such as {@code RunCommand}, or a
  * class {@code ...Options} in the packages {@code run}, {@code place} and {@code guard}.

@@ -20,8 +20,7 @@ public final class JulSetup {
             default -> "WARNING";
         };
         String text = "handlers=org.slf4j.bridge.SLF4JBridgeHandler\n.level=" + level + "\n"
-                + "org.postgresql.Driver.level=OFF\n"; // It quotes each JDBC URL, also another driver's, with its
-        // password.
+                + "org.postgresql.Driver.level=OFF\n"; // The driver would log any JDBC URL with its password.
         LogManager.getLogManager()
                 .readConfiguration(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
     }

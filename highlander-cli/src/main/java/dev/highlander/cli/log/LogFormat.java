@@ -9,7 +9,7 @@ import java.util.Map;
 public enum LogFormat {
     /** For people. */
     TEXT,
-    /** One JSON object a line, for every message. */
+    /** One JSON object per line, for every message. */
     JSON;
 
     private static final String OURSELVES = "highlander";

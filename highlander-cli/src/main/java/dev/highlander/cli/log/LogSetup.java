@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * node's first claim.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
-    /** The most lines in the queue. Further lines are dropped, so that logging never blocks on standard error. */
+    /** The capacity of the queue, in lines. Further lines are dropped, so that logging never blocks on standard error. */
     private static final int MOST_WAITING = 4096;
 
     private static final int LAST_LINES_MILLIS = 500;
@@ -62,8 +62,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * The library's remedy for an ignored kill is meant for programmers. The narrator reports such a child if it stays
-     * stuck.
+     * Whether {@code event} is the library's message about an ignored kill. It is dropped, because its remedy is meant for
+     * programmers. The narrator reports the child instead if it stays stuck.
      */
     static boolean isToldOtherwise(ILoggingEvent event) {
         return event.getMessage().contains(" ignored its kill. ");

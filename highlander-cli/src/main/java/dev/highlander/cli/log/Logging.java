@@ -39,8 +39,8 @@ public final class Logging {
     }
 
     /**
-     * Log lines keep the zone of this machine, and the JVM gets UTC. The Postgres driver tells the server the zone of the JVM,
-     * and a server refuses one that it does not know.
+     * Sets the JVM's time zone to UTC, while log lines keep the machine's zone. The Postgres driver sends the JVM's zone to the
+     * server, and the server refuses a connection with a zone that it does not know.
      */
     public static void keepZone() {
         TimeZone.setDefault(TimeZone.getTimeZone("UTC")); // after ZONE, which is read when this class is loaded

@@ -7,11 +7,11 @@ final class Addresses {
     private Addresses() {}
 
     /**
-     * After a failover, the name of a server may lead to another address. The JVM would use the old one for 30 s, and would
-     * believe for 10 s that a name has none.
+     * Shortens the JVM's DNS cache to 1 s, because a server's name may resolve to another address after a failover. By default
+     * the JVM caches an address for 30 s, and a failed look-up for 10 s.
      *
-     * <p>Call this before the first look-up, which reads both settings, and after the logs are set up: the first change of a
-     * setting makes a logger.
+     * <p>Call this before the first look-up, which reads both settings. Call it after logging is set up, because the first
+     * change of a setting creates a logger.
      */
     static void forgetSoon() {
         if (Security.getProperty("networkaddress.cache.ttl") == null

@@ -111,8 +111,8 @@ final class ClusterOptions {
     /**
      * Adds these options to the settings of a cluster.
      *
-     * @param named whether {@code --cluster} counts, and not a URL
-     * @throws FailedException if the options contradict each other, or give the secret away
+     * @param named whether {@code --cluster} chose the lock service, rather than a URL
+     * @throws FailedException if the options contradict each other, or expose the secret
      */
     LockSettings addTo(LockSettings given, boolean named, Settings settings) {
         if (!peers.isEmpty() && dns != null && settings.origin("peers") == settings.origin("dns")) {

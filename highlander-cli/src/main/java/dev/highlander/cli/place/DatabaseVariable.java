@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 final class DatabaseVariable {
     static final String NAME = "DATABASE_URL";
 
-    /** This variable corrects a wrong DATABASE_URL without changing the service that owns it. */
+    /** The variable that overrides DATABASE_URL for highlander only. DATABASE_URL itself belongs to the user's service. */
     private static final String OWN = "HIGHLANDER_POSTGRES";
 
     private DatabaseVariable() {}
@@ -19,9 +19,9 @@ final class DatabaseVariable {
     }
 
     /**
-     * Returns its value.
+     * Returns the value of DATABASE_URL.
      *
-     * @throws FailedException if it has none
+     * @throws FailedException if the variable is not set, or blank
      */
     static String read(Map<String, String> environment, Settings settings) {
         if (environment.containsKey("HIGHLANDER_URL")) {
@@ -41,7 +41,10 @@ final class DatabaseVariable {
                 " Or set " + OWN + ", which is for highlander alone, or HIGHLANDER_LOCKS for another lock service.");
     }
 
-    /** PGHOST and others only complete a URL. Without a URL, they may be set for other programs. */
+    /**
+     * PGHOST and similar variables only complete a URL. They choose no database on their own, because they may be set for other
+     * programs.
+     */
     private static String hintAtOthers(Map<String, String> environment) {
         return Stream.of("PGHOST", "PGHOSTADDR", "PGSERVICE")
                 .filter(environment::containsKey)

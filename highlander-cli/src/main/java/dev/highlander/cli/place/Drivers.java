@@ -46,7 +46,7 @@ final class Drivers {
     /**
      * Makes sure that {@link DriverManager} has a driver for the URL, if it needs one.
      *
-     * @throws FailedException if there is none in the folder either
+     * @throws FailedException if neither highlander nor the folder has such a driver
      */
     void loadJdbcDriver() {
         if (jdbcUrl != null && !hasDriver(jdbcUrl) && !load(jdbcUrl, folder)) {
@@ -72,7 +72,7 @@ final class Drivers {
     }
 
     private static boolean load(String url, Path folder) {
-        // A driver must not meet the libraries of highlander, which may be of other versions.
+        // Isolate the driver from highlander's libraries, because it may need other versions of them.
         ClassLoader loader = new URLClassLoader(jars(folder), ClassLoader.getPlatformClassLoader());
         Iterator<Driver> drivers = ServiceLoader.load(Driver.class, loader).iterator();
         while (true) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.TypeConversionException;
 record LedgerOption(boolean kept, Optional<String> schema) {
     static final LedgerOption NONE = new LedgerOption(false, Optional.empty());
 
-    /** Other tools take these words as switches, and nobody gives a schema such a name. */
+    /** Words that other tools accept as booleans. They are most likely not meant as the name of a schema. */
     private static final Set<String> OTHER_SWITCHES = Set.of("yes", "no", "on", "off", "1", "0", "true", "false");
 
     static final class Converter implements ITypeConverter<LedgerOption> {

@@ -50,7 +50,7 @@ public final class Place implements StatusSource {
         this.drivers = drivers;
     }
 
-    /** Returns the lease that the options give, or else the lock service's own. */
+    /** Returns the lease that the options give, or else the lock service's default. */
     public Lease lease(NodeOptions how) {
         return how.lease().orElse(service.defaultLease());
     }
@@ -63,7 +63,7 @@ public final class Place implements StatusSource {
         return service.isPeerToPeer();
     }
 
-    /** Connects a node. An outage is no exception. */
+    /** Connects a node. Does not throw if the lock service is unreachable. */
     public Locks open(Node node, Lease lease) {
         drivers.loadJdbcDriver();
         try {
@@ -74,15 +74,15 @@ public final class Place implements StatusSource {
     }
 
     /**
-     * Returns a text that tells a key of this place from all others on this machine. Each directory of lock files is a place of
-     * its own, so a command that runs under another user's files is never taken for a leftover.
+     * Returns a text that distinguishes this key from all other keys on this machine. The text includes the directory of lock
+     * files, so a command that runs under another directory is never killed as a leftover.
      */
     public String scope(Key key, Locks locks) {
         String place = locks instanceof LocalLocks files ? "files " + identity(files.directory()) : kind;
         return place + "\n" + namespace + "\n" + key.normal();
     }
 
-    /** Identifies a directory by its device and number if possible, because containers have directories of the same name. */
+    /** Identifies a directory by its device and inode if possible, because different containers may use the same path. */
     private static String identity(Path directory) {
         try {
             Object number =
@@ -93,7 +93,7 @@ public final class Place implements StatusSource {
         }
     }
 
-    /** Explains the first wait of a peer that finds no others, which would look like a fault. */
+    /** Tells the user that a peer is still looking for other nodes. Otherwise its first wait would look like a fault. */
     public void tellWait(Locks opened, Narrator narrator) {
         if (service.isPeerToPeer()) {
             narrator.after(BRIEF, () -> {
@@ -104,7 +104,7 @@ public final class Place implements StatusSource {
         }
     }
 
-    /** Puts the guarantee into words. {@code connected} is a node that may know more than the options say. */
+    /** Puts the guarantee into words. {@code connected} is an open connection, which may add facts that the options lack. */
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
         return translated(() -> service.explain(lease, stop, connected));
     }
@@ -119,7 +119,7 @@ public final class Place implements StatusSource {
         return ask(() -> service.visit(visit));
     }
 
-    /** Does the same, but returns {@code otherwise} if the lock service carries no messages. */
+    /** Like {@code talk}, but returns {@code otherwise} if the lock service carries no messages. */
     public <T> T talkOr(T otherwise, Visit<T> visit) {
         return ask(() -> {
             try {
@@ -145,7 +145,7 @@ public final class Place implements StatusSource {
         return ask(() -> StatusReader.standstills(service));
     }
 
-    /** Keeps one directory, because it may remember its last reading. */
+    /** Reuses one key directory, because it may cache its last reading. */
     private KeyDirectory directory() {
         if (directory == null) {
             directory = service.keyDirectory();

@@ -139,7 +139,7 @@ public final class PlaceOptions implements Settings.Aware {
         return provider().name().equals(kind);
     }
 
-    /** The option that has chosen a lock service other than Postgres, else an empty text. */
+    /** The name of the option that chose the lock service; empty if the lock service is Postgres. */
     public String otherThanPostgres() {
         return is("postgres") ? "" : chosen();
     }
@@ -149,7 +149,7 @@ public final class PlaceOptions implements Settings.Aware {
         return chosen().equals("locks") ? "the URL of " + settings.shown("locks") : "--" + chosen();
     }
 
-    /** The option that chooses the lock service. If several do, the one from the earliest place counts. */
+    /** The option that chooses the lock service. If several are given, the option with the highest precedence wins. */
     private String chosen() {
         return given().stream().min(Comparator.comparing(settings::origin)).orElse("postgres");
     }
@@ -191,12 +191,15 @@ public final class PlaceOptions implements Settings.Aware {
         return drivers == null ? Drivers.USUAL_FOLDER : drivers;
     }
 
-    /** Whether anything says where keys are kept. */
+    /** Whether an option or DATABASE_URL names a lock service. */
     public boolean isGiven(Map<String, String> environment) {
         return !given().isEmpty() || DatabaseVariable.isSet(environment);
     }
 
-    /** Refuses a ledger outside of Postgres, unless that choice is from an earlier place than the ledger. */
+    /**
+     * Refuses {@code --ledger} with a lock service other than Postgres, unless the option that chose the lock service has
+     * higher precedence.
+     */
     public void refuseLedger(NodeOptions how) {
         if (how.keepsLedger() && !is("postgres") && !settings.outranks(chosen(), "ledger")) {
             throw FailedException.usage(
@@ -204,16 +207,16 @@ public final class PlaceOptions implements Settings.Aware {
         }
     }
 
-    /** Returns the place of the keys for a command that only asks. */
+    /** Returns the lock service for a command that claims no key. */
     public Place place(Map<String, String> environment) {
         return place(environment, new NodeOptions(), null);
     }
 
     /**
-     * Returns the place of the keys for a node.
+     * Returns the lock service for a node.
      *
-     * @param guard announces the guard of the command to other nodes; null if it does not listen
-     * @throws FailedException if the options name no lock service, contradict each other, or would give a secret away
+     * @param guard announces the guard of the command to other nodes; null if the guard does not listen
+     * @throws FailedException if the options name no lock service, contradict each other, or would expose a secret
      */
     public Place place(
             Map<String, String> environment, NodeOptions how, @Nullable Supplier<@Nullable Announcement> guard) {
@@ -249,7 +252,7 @@ public final class PlaceOptions implements Settings.Aware {
         }
     }
 
-    /** Returns a Postgres that can be explained although no option names one. */
+    /** Returns a placeholder Postgres, so that {@code explain} works without a lock service. */
     public Place anyPostgres(NodeOptions how) {
         return place(Map.of(DatabaseVariable.NAME, "jdbc:postgresql://localhost/any", "PGPASSWORD", "none"), how, null);
     }
@@ -267,7 +270,7 @@ public final class PlaceOptions implements Settings.Aware {
     /** Translates the options that belong to one kind of lock service into its settings. */
     private LockSettings withOptions(LockSettings given, NodeOptions how) {
         if (directory != null && isLocal()) {
-            if (directory.toString().isBlank()) { // would be the working directory of each process
+            if (directory.toString().isBlank()) { // each process would use its own working directory
                 throw FailedException.usage(settings.shown("directory")
                         + " is empty. Give the directory of the lock files, or leave it out for this user's own.");
             }
@@ -298,7 +301,10 @@ public final class PlaceOptions implements Settings.Aware {
         }
     }
 
-    /** Refuses options on the command line that would have no effect. A file may have them for other commands. */
+    /**
+     * Refuses options on the command line that would have no effect. The configuration file may contain them for other
+     * commands.
+     */
     private void refuseUnrelated() {
         if (directory != null && !isLocal() && !settings.outranks(chosen(), "directory")) {
             throw FailedException.usage(settings.shown("directory")

@@ -30,9 +30,10 @@ final class Providers {
     }
 
     /**
-     * Returns the provider for the URL of {@code --locks}. Opens the jars in {@code folder} only if no built-in one accepts it.
+     * Returns the provider for the URL of {@code --locks}. Opens the jars in {@code folder} only if no built-in provider
+     * accepts the URL.
      *
-     * @throws FailedException if there is none
+     * @throws FailedException if no provider accepts the URL
      */
     static LockServiceProvider accepting(String url, Path folder, Settings settings) {
         try {

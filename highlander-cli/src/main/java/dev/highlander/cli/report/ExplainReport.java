@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The output of {@code highlander explain}: the guarantee and the costs of a configuration, as text or JSON.
  *
  * @param place where keys are kept
- * @param texts the lock service's part
+ * @param texts the part of the explanation that the lock service supplies
  * @param found the result of a trial connection; null if there was none
  */
 public record ExplainReport(
@@ -34,9 +34,9 @@ public record ExplainReport(
     /**
      * How the command is stopped.
      *
-     * @param grace how long it may take when it is told to stop
-     * @param scripts how long the scripts of {@code --on-change} may take besides
-     * @param killedOnLoss whether it has no grace when its key is lost
+     * @param grace how long the command may take to stop
+     * @param scripts how long the scripts of {@code --on-change} may take in addition
+     * @param killedOnLoss whether the command is killed without a grace when its key is lost
      * @param afterFreeze the action of its guard when a frozen machine resumes
      * @param listen where its guard listens for other nodes; null for nowhere
      */
@@ -55,7 +55,7 @@ public record ExplainReport(
      * The result of a trial connection.
      *
      * @param condition the state of the connection, as a sentence
-     * @param roundTrip the time of a question; null if none was answered
+     * @param roundTrip the time of one request to the lock service; null if a request failed
      */
     public record Finding(String condition, @Nullable Duration roundTrip) {}
 

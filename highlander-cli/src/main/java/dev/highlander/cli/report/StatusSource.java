@@ -13,13 +13,13 @@ import java.util.OptionalLong;
 /** Reads the holders of keys, and the standstills. */
 public interface StatusSource {
     /**
-     * All keys that someone holds or waits for.
+     * All keys that a node holds or waits for.
      *
      * @throws FailedException if the lock service can't be asked
      */
     List<Row> read();
 
-    /** The same for callers who look again soon. A holder may be silent here that {@link #read} waits for. */
+    /** A quicker {@link #read}, for a caller that polls. It may show a slow holder as silent instead of waiting for it. */
     default List<Row> glance() {
         return read();
     }
@@ -36,8 +36,8 @@ public interface StatusSource {
     /**
      * A key with its holder and its standbys, in the form of the JSON output.
      *
-     * @param state {@code running}, {@code held} (it settles, or stops), {@code silent} (the holder does not answer), or
-     *     {@code wanted} (no node holds it)
+     * @param state {@code running}, {@code held} (the holder is settling or stopping), {@code silent} (the holder does not
+     *     answer), or {@code wanted} (no node holds it)
      * @param node the holder, if there is one
      * @param waiting the standbys; absent if the lock service does not know them
      */

@@ -84,7 +84,7 @@ public final class StatusText {
         return Json.pretty(fields);
     }
 
-    /** Returns that JSON on one line, with the time of the reading. */
+    /** Returns the keys and the standstills as JSON on one line, with the time of the reading. */
     static String jsonLine(Namespace namespace, List<Row> rows, List<Standstill> standstills, Instant at) {
         Map<String, Object> fields = fields(namespace, rows);
         fields.put("standstills", standstills);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shows the state of all keys repeatedly. A terminal gets a redrawn table, a pipe a line for each change, and JSON a line for
- * each reading. An outage is reported, with JSON on standard error, and does not end the watch.
+ * each reading. An outage is reported and does not end the watch. With JSON, that report goes to standard error.
  */
 public final class StatusWatch {
     private static final String CLEAR = "\033[H\033[J";

@@ -1,4 +1,4 @@
-/** Words and prints the answers of {@code status}, {@code history} and {@code explain}. */
+/** Formats and prints the output of {@code status}, {@code history} and {@code explain}. */
 @NullMarked
 package dev.highlander.cli.report;
 

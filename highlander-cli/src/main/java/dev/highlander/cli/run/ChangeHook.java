@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs the script of {@code --on-change} after the command has started, before it counts as ready. Runs it again after
- * the command has ended, before the key is released. So a script can publish where the command runs, and never names two
- * nodes. A script that fails may ask to be repeated.
+ * Runs the script of {@code --on-change} after the command has started and met {@code --ready-when}, before it counts as ready.
+ * Runs the script again after the command has ended, before the key is released. So a script can publish where the command
+ * runs, and never names two nodes. A script that fails may ask to be repeated.
  */
 public final class ChangeHook {
     static final String CHANGE = "HIGHLANDER_CHANGE";
@@ -37,16 +37,16 @@ public final class ChangeHook {
     private static final int AGAIN = 75;
 
     private static final long PAUSE_SECONDS = 2;
-    /** At a stop, one script may still run, and another one follows. */
+    /** Allows for two runs: at a stop, the script for the start may still be running, and the script for the end follows. */
     static final Duration LONGEST_WAIT = Duration.ofSeconds(2 * LIMIT_SECONDS);
 
-    /** Standard output belongs to the command. */
+    /** Redirects the script's output to standard error, because standard output belongs to the command. */
     private static final String SHELL = "exec >&2 </dev/null; eval \"$1\"";
 
     private final String script;
     private final Launch launch;
     private final Narrator narrator;
-    /** The number of changes so far. */
+    /** The number of changes so far. A script is repeated only until the next change. */
     private final AtomicInteger changes = new AtomicInteger();
     /** Runs the scripts one after the other. */
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
@@ -61,7 +61,10 @@ public final class ChangeHook {
         this.narrator = narrator;
     }
 
-    /** Reports {@code waiting}. An earlier highlander on this machine may have been killed before it reported the end. */
+    /**
+     * Runs the script with the change {@code waiting}, because an earlier highlander on this machine may have been killed
+     * before it reported the end.
+     */
     void begin(Key key, String node) {
         var unused = tell(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"));
     }

@@ -107,7 +107,7 @@ public final class ChildOptions implements Settings.Aware {
         }
     }
 
-    /** {@code MIN..MAX}, or {@code MIN} alone, with the default maximum unless that is less. */
+    /** Reads {@code MIN..MAX}, or {@code MIN} alone. Without MAX, the maximum is the default or MIN, whichever is longer. */
     private static final class OfBackoff extends Converters.Reader<Backoff> {
         @Override
         protected Backoff read(String text) {
@@ -153,7 +153,7 @@ public final class ChildOptions implements Settings.Aware {
         return readyWhen != null;
     }
 
-    /** Refuses values out of range, and options that contradict each other unless one outranks the other. */
+    /** Refuses values out of range, and contradictory options unless precedence decides between them. */
     private void check() {
         try {
             var unused = shutdown();

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The terminal that sends its signals to this process, and to all others in its foreground. */
+/** The terminal that sends its signals to this process, and to all other processes in its foreground group. */
 final class ControllingTerminal {
     private static final Path STAT = Path.of("/proc/self/stat");
 

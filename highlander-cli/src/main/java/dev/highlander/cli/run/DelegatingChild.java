@@ -6,7 +6,7 @@ import dev.highlander.supervisor.StopReason;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A command that counts as started, or as ended, at another time than its process. All other calls are delegated. */
+/** Base class for wrappers that change when a command counts as started or as ended. All other calls go to the command. */
 abstract class DelegatingChild implements Child {
     final Child command;
 

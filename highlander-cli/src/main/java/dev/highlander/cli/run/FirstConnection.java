@@ -28,14 +28,14 @@ public final class FirstConnection {
             "NOTIFY_QUEUE_FULL",
             "LEDGER_NOT_KEPT");
 
-    /** The code of a peer cluster whose node can't listen at its address. */
+    /** The problem code that a peer cluster reports if this node can't listen at its address. */
     private static final String NO_ADDRESS = "CANNOT_JOIN";
 
     /**
      * The decision to give up.
      *
      * @param status the exit status
-     * @param message for the user; empty if the problem needs no addition
+     * @param message for the user; empty if the reported problem already says everything
      */
     record GivenUp(int status, String message) {}
 
@@ -43,7 +43,7 @@ public final class FirstConnection {
     private final CompletableFuture<Optional<GivenUp>> decided = new CompletableFuture<>();
     private volatile @Nullable Problem last;
 
-    /** {@code limit} is how long to try; zero for ever. */
+    /** {@code limit} is how long to try; zero means no limit. */
     FirstConnection(Duration limit) {
         this.limit = limit;
     }

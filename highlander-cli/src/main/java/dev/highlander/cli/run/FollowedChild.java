@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command with extra work after its start and after its end. It counts as started, or as ended, when that work is done.
- * After a kill the work gets a few seconds. After a loss of the key nothing waits for it, since the command itself is
- * dead.
+ * A command with extra work after its start and after its end. The command counts as started, or as ended, when that work is
+ * done. After a kill, the work gets a few seconds. After a loss of the key, the end is reported without waiting for the work,
+ * since the command itself is dead.
  */
 final class FollowedChild extends DelegatingChild {
-    /** The work at both ends of a command. The stages always complete, and never exceptionally. */
+    /** The work after a command's start and after its end. The stages always complete, and never exceptionally. */
     interface Follower {
         /** The command has come up. */
         default CompletionStage<?> started() {

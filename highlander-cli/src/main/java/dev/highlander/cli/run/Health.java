@@ -6,8 +6,8 @@ import dev.highlander.lock.Condition.Phase;
 import java.util.Optional;
 
 /**
- * Decides whether a node is healthy: it runs its command, or could. A node is unhealthy if its lock service refuses it,
- * or has been unreachable for long. Times are nanoseconds of one clock. Not thread-safe.
+ * Decides whether a node is healthy: it runs its command, or could. A node is unhealthy if its command is stuck, or if its lock
+ * service refuses it or has been unreachable for too long. Times are nanoseconds of one clock. Not thread-safe.
  */
 final class Health {
     private final long patienceNanos;
@@ -16,7 +16,7 @@ final class Health {
     private boolean reached;
     private long apartSinceNanos;
 
-    /** {@code patienceNanos} is for how long the lock service may be out of reach. */
+    /** {@code patienceNanos} is how long the lock service may be unreachable. */
     Health(long patienceNanos, long now) {
         this.patienceNanos = patienceNanos;
         this.apartSinceNanos = now;

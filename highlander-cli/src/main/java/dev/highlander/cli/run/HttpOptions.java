@@ -23,7 +23,7 @@ public final class HttpOptions {
                             + " /state (JSON) and /metrics (for Prometheus) there; without HOST to this machine only.")
     private @Nullable InetSocketAddress address;
 
-    /** {@code HOST:PORT}, or {@code PORT} alone, of this machine. */
+    /** Reads {@code HOST:PORT}, or {@code PORT} alone for the loopback address. */
     private static final class OfAddress extends Converters.Reader<InetSocketAddress> {
         @Override
         protected InetSocketAddress read(String text) {

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers one HTTP request on each connection. One daemon thread does all work, without blocking.
  *
- * <p>The JDK's server keeps whole headers in memory, and turns new clients away while slow ones fill its places. Here all clients
- * together take little memory, and the oldest connection makes room for a new one.
+ * <p>The JDK's server is not used: it keeps whole headers in memory, and rejects new clients while slow clients use up its
+ * connections. This class needs little memory, and closes the oldest connection to make room for a new one.
  */
 final class HttpPort {
-    /** Each connection takes a descriptor. Without a free one, highlander can't extend the guard's deadline. */
+    /** Each connection takes a file descriptor. If descriptors run out, highlander can't extend the guard's deadline. */
     static final int MOST_CONNECTIONS = 64;
 
     private static final long LONGEST_EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -120,7 +120,7 @@ final class HttpPort {
         }
     }
 
-    /** The client closes first. A close with unread input would reset the connection, and the reply might be lost. */
+    /** Leaves the close to the client. Closing with unread input would reset the connection, and the reply might be lost. */
     private static void write(SelectionKey key, SocketChannel channel, ByteBuffer reply) throws IOException {
         channel.write(reply);
         key.interestOps(reply.hasRemaining() ? SelectionKey.OP_WRITE : SelectionKey.OP_READ);

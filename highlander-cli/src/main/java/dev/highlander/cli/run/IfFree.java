@@ -45,7 +45,7 @@ final class IfFree {
         return term -> {
             if (found.getAndUpdate(known -> known == Found.TAKEN ? known : Found.FREE) == Found.TAKEN) {
                 while (true) {
-                    TimeUnit.DAYS.sleep(1); // until the start is called off
+                    TimeUnit.DAYS.sleep(1); // until an interrupt cancels the start
                 }
             }
             return start.start(term);

@@ -72,15 +72,15 @@ final class IgnoredSignals {
     }
 
     /**
-     * Prefixes {@code command} with {@code env}, to ignore the signals that Java has reset. Returns the command unchanged
-     * if there are none, or if {@code env} lacks that option of GNU coreutils 8.31.
+     * Prefixes {@code command} with {@code env}, to ignore the signals that Java has reset. Returns the command unchanged if
+     * there are none, or if {@code env} lacks {@code --ignore-signal}, which came with GNU coreutils 8.31.
      */
     List<String> before(List<String> command, Map<String, String> environment) {
         String lost = TAKEN_BY_JAVA.stream().filter(this::contains).collect(Collectors.joining(","));
         Optional<Path> env = Program.find("env", environment);
         if (lost.isEmpty()
                 || env.isEmpty()
-                || command.get(0).indexOf('=') >= 0) { // env would take the name for a variable
+                || command.get(0).indexOf('=') >= 0) { // env would read the program's name as an assignment
             return command;
         }
         List<String> words = new ArrayList<>(List.of(env.get().toString(), "--ignore-signal=" + lost, "--"));

@@ -19,7 +19,9 @@ public final class Launch {
      */
     private static final String GIVEN = "HIGHLANDER_GIVEN_";
 
-    /** Variables that the launcher's shell would drop, as they are in {@code /proc/PID/environ}, in Base64. */
+    /**
+     * Holds the variables that the launcher's shell would drop, in the format of {@code /proc/PID/environ}, encoded in Base64.
+     */
     private static final String ODD = "HIGHLANDER_ODD_VARIABLES";
 
     private final List<String> words;
@@ -33,7 +35,7 @@ public final class Launch {
      * Describes one command, which may be started many times.
      *
      * @param process the program and arguments to start: {@code words}, perhaps behind a prefix
-     * @param withheld the variables that are not handed on
+     * @param withheld the variables that the command must not inherit
      * @param lineAwaited a text to search for in the command's output; empty for none
      */
     Launch(List<String> words, List<String> process, Set<String> withheld, String lineAwaited) {

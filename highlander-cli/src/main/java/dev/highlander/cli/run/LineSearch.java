@@ -13,7 +13,7 @@ final class LineSearch {
         this.text = new String(text, StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether the text is complete with the next {@code length} bytes of the stream. */
+    /** Adds the next {@code length} bytes of the stream, and returns whether the text ends within them. */
     boolean isIn(byte[] piece, int length) {
         String stream = end + new String(piece, 0, length, StandardCharsets.ISO_8859_1);
         end = stream.substring(Math.max(0, stream.length() - text.length() + 1));

@@ -79,7 +79,7 @@ final class OutputTap {
         }
     }
 
-    /** A patience for {@link #drain(long)} that never runs out. */
+    /** A timeout for {@link #drain(long)} that in effect never expires. */
     static long forEver() {
         return TimeUnit.DAYS.toNanos(365);
     }

@@ -18,15 +18,17 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The program of a command. It is looked for before the key is claimed: a node that can't run the command must not take
- * the key from one that can.
+ * The program of a command. It is checked before the key is claimed: a node that can't run the command must not take the key
+ * from a node that can.
  */
 public final class Program {
-    /** How long a tool may take to start. It is generous, because a slow machine must not pass for one without the tool. */
+    /**
+     * How long a tool may take to start. It is generous, because on a slow machine the tool would otherwise seem to be missing.
+     */
     public static final long START_SECONDS = 60;
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    /** Linux reads no more of a script's first line. */
+    /** The most bytes that Linux reads of a script's first line. */
     private static final int LONGEST_FIRST_LINE = 256;
 
     private Program() {}

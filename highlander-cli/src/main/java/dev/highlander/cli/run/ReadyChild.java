@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A command that counts as started when it is ready. If it is not ready in time, it gets an orderly stop and has failed.
+ * A command that counts as started when it is ready. If it is not ready in time, it gets an orderly stop and counts as failed.
  */
 final class ReadyChild extends DelegatingChild {
     static final class NotReadyException extends Exception {
@@ -36,8 +36,8 @@ final class ReadyChild extends DelegatingChild {
     /**
      * Wraps a running command.
      *
-     * @param limit how long the command may take to get ready; zero for ever
-     * @param grace how long it then may take to stop
+     * @param limit how long the command may take to get ready; zero for no limit
+     * @param grace how long the command may take to stop after that limit
      */
     ReadyChild(Child command, String name, Readiness readiness, Duration limit, Duration grace) {
         super(command);

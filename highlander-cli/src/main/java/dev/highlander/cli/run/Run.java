@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * command lives. The exit status is then the command's, too.
  */
 public final class Run {
-    /** In JDK 17 {@code error=2, No such file or directory}, later {@code error: 2 (No such file or directory)}. */
+    /**
+     * Matches the error of a failed start. JDK 17 writes {@code error=2, No such file or directory}, later versions write
+     * {@code error: 2 (No such file or directory)}.
+     */
     private static final Pattern EXEC_FAILURE = Pattern.compile("error[=:] ?([0-9]+)[, (]+([^)]*)");
 
     private static final String NO_SUCH_FILE = "2";
@@ -47,7 +50,10 @@ public final class Run {
     private final Launch launch;
     private final Narrator narrator;
     private final IfFree ifFree = new IfFree();
-    /** Keeps conditions in order. It is not the lock of this run, because a signal must not wait for a listener. */
+    /**
+     * The lock that keeps the lock service's conditions in order. It is separate from this object's monitor, because a signal
+     * must not wait for a listener.
+     */
     private final Object conditions = new Object();
 
     private @Nullable StatusPage page;
@@ -63,7 +69,7 @@ public final class Run {
      * @param job says whether to wait for the key
      * @param hook runs the script of {@code --on-change}, if there is one
      * @param recorder records the runs, if there is a table for them
-     * @param manager hears that this node is up
+     * @param manager tells systemd that this node is up
      * @param address the address at which other nodes can call the command; null for none
      */
     public record Options(
@@ -105,9 +111,9 @@ public final class Run {
     }
 
     /**
-     * Returns the exit status when the command has ended by itself, or never came to run.
+     * Returns the exit status when the command has ended by itself, or could not run at all.
      *
-     * @param connectTimeout how long the lock service may be unavailable at first; zero for ever
+     * @param connectTimeout how long the lock service may be unavailable at first; zero for no limit
      */
     public int run(Duration connectTimeout) {
         Thread hook = new Thread(this::onSignal, "highlander-shutdown");
@@ -119,7 +125,7 @@ public final class Run {
         FirstConnection firstConnection = new FirstConnection(connectTimeout);
         Singleton started = start(firstConnection);
         if (started == null) {
-            return ExitStatus.OK; // likewise
+            return ExitStatus.OK; // a signal was faster here too
         }
         CompletableFuture<Exit> closed = started.closed().toCompletableFuture();
         CompletableFuture<Optional<GivenUp>> decided = firstConnection.decided().toCompletableFuture();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports the course of a run: each change of state, each problem, and the holder of the key. */
 final class RunNarrator implements SingletonListener {
-    /** A state that ends sooner is not worth a line. */
+    /** A state that lasts less than this is not reported. */
     private static final Duration BRIEF = Duration.ofMillis(300);
 
     private static final Duration ASK_AGAIN = Duration.ofSeconds(10);
@@ -184,7 +184,7 @@ final class RunNarrator implements SingletonListener {
     }
 
     private synchronized void heard(Optional<Holder> holder) {
-        // At the first look, a holder with our name is most likely this node, which is about to hear of its grant.
+        // In the first answer, a holder with this node's name is most likely this node, just before its grant arrives.
         String text = holder.filter(found ->
                         standingBy != null || !found.node().equals(locks.node().name()))
                 .map(RunNarrator::describe)

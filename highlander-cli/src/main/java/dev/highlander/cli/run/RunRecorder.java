@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in the database how the runs of a command end, and skips a run that {@code --once-per} makes unnecessary. With
- * that option the key is kept until a success is written, because the next holder must find it.
+ * Records in the database how the runs of a command end, and skips a run that {@code --once-per} makes unnecessary. With that
+ * option the key is kept until a success is written, because the next holder would otherwise run the command again.
  */
 public final class RunRecorder {
     /** An earlier run has succeeded, so there is nothing to do. */
@@ -48,7 +48,7 @@ public final class RunRecorder {
     /** Completes when the latest record is written or given up. */
     private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
-    /** @param oncePer the time in which one success is enough; null if each run is wanted */
+    /** @param oncePer the period in which one successful run is enough; null to never skip a run */
     RunRecorder(PostgresRuns runs, @Nullable Duration oncePer, String program, Narrator narrator) {
         this.runs = runs;
         this.oncePer = oncePer;

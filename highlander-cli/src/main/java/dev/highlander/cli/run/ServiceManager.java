@@ -20,7 +20,10 @@ public final class ServiceManager {
     private static final String WATCHDOG = "WATCHDOG_USEC";
     private static final String SOCKETS = "LISTEN_FDS";
 
-    /** The variables that systemd means for highlander. A command that used them would speak for highlander. */
+    /**
+     * The variables that systemd sets for highlander. The command does not get them, or it could notify systemd in highlander's
+     * name.
+     */
     static final Set<String> VARIABLES =
             Set.of(SOCKET, WATCHDOG, "WATCHDOG_PID", SOCKETS, "LISTEN_PID", "LISTEN_PIDFDID", "LISTEN_FDNAMES");
 
@@ -83,7 +86,8 @@ public final class ServiceManager {
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD);
         try {
-            // The tool waits until systemd has read the message, because systemd must find the unit of a living sender.
+            // The tool waits until systemd has read the message, because systemd finds the unit only while the sender
+            // lives.
             Process process = builder.start();
             int status = process.waitFor();
             LOG.log(Level.DEBUG, "{0} {1} ended with status {2}.", TOOL, message, status);

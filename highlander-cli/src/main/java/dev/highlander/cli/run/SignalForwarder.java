@@ -9,9 +9,9 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Handles the signals to this process. TERM and the first INT are orderly stops; a second INT kills the command. All
- * other signals go to the running command. Without a command they are ignored, except that a terminal's HUP ends this
- * process. Elsewhere HUP means "reload", and a standby has nothing to reload.
+ * Handles the signals to this process. TERM and the first INT are orderly stops; a second INT kills the command. All other
+ * signals go to the running command. Without a command they are ignored, except that a terminal's HUP ends this process.
+ * Without a terminal, HUP means "reload", and a standby has nothing to reload.
  *
  * <p>A terminal signals all processes in its foreground, including the command. Such signals are not sent a second time.
  */
@@ -47,8 +47,8 @@ public final class SignalForwarder {
     /**
      * @param running the command, if one runs
      * @param foreground whether this process and the command are in the foreground of a terminal
-     * @param hungUp whether they had a terminal that is gone
-     * @param withTerminal whether they had one at the start
+     * @param hungUp whether their terminal has hung up
+     * @param withTerminal whether this process had a terminal at the start
      * @param exit ends this process in an orderly way; it need not return
      */
     SignalForwarder(
