@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code highlander.state}, tagged {@code state}: 1 for the present state, 0 for the others
  *   <li>{@code highlander.transitions}, tagged {@code to} and {@code reason}: the number of transitions
  *   <li>{@code highlander.conflicts}: how often another node held the key as well, and won
- *   <li>{@code highlander.settle}: the time from a grant to the start that it allowed
+ *   <li>{@code highlander.settle}: the time from a grant until the child may start
  *   <li>{@code highlander.takeover}: the time from a grant until the child ran here, the settle included
  * </ul>
  *
@@ -49,8 +49,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code highlander.ready}: 1 while claims are granted, 0 while the service can't be reached or refuses
  *   <li>{@code highlander.lease}: the length of the lease, if there is one
  *   <li>{@code highlander.check}: the time from the sending of a check to its confirmation
- *   <li>{@code highlander.lease.used}: the part of the lease that was gone when a check renewed it, from 0 to 1; 0.2 if all
- *       is well, and at 0.6 the child is stopped. Its maximum shows how close the node came to a stop.
+ *   <li>{@code highlander.lease.used}: the fraction of the lease that had passed when a check renewed it, from 0 to 1. It is
+ *       0.2 if all is well, and at 0.6 the child is stopped. Its maximum shows how close the node came to a stop.
  * </ul>
  *
  * <p>Methods may be called from any thread. Counters and timers of a key stay when its singleton is closed.

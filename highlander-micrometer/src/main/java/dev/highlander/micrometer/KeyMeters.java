@@ -18,7 +18,10 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The meters of a key while this node has an open singleton for it. A program that wraps a key twice has two. */
+/**
+ * The meters of a key while this node has an open singleton for it. If a program wraps a key twice, both singletons share the
+ * meters.
+ */
 final class KeyMeters {
     private final MeterRegistry registry;
     private final Tags tags;
