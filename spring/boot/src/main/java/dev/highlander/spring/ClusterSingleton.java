@@ -9,7 +9,8 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Runs a bean, or a method of it, on one instance of the application at a time, and on another when that one ends.
+ * Runs a bean, or a method of it, on one instance of the application at a time. Another instance takes over when that instance
+ * ends.
  *
  * <pre>{@code
  * @Component
@@ -23,23 +24,23 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }
  * }</pre>
  *
- * <p>The bean itself exists on every instance. The place of the annotation decides which code runs on only one:
+ * <p>The bean itself exists on every instance. The place of the annotation decides which code runs on only one instance:
  *
  * <ul>
  *   <li>On a {@link org.springframework.scheduling.annotation.Scheduled} method: that method, on its schedule. On the class of
  *       a bean with such methods, or on its {@code @Bean} method: all of them, with one key. A method with its own annotation
  *       has its own key.
- *   <li>On another method: a loop, which runs until it is interrupted and is started again if it returns.
- *   <li>On another bean: a {@link Runnable}, a {@link dev.highlander.supervisor.Task} or a {@link dev.highlander.TermTask} is
+ *   <li>On any other method: a loop, which runs until it is interrupted and is started again if it returns.
+ *   <li>On any other bean: a {@link Runnable}, a {@link dev.highlander.supervisor.Task} or a {@link dev.highlander.TermTask} is
  *       such a loop. A {@link org.springframework.context.Lifecycle} is started and stopped; it must not start by itself. A
  *       {@link dev.highlander.supervisor.ChildSpec} runs under this key instead of its id, with its own settings.
  * </ul>
  *
- * <p>Only Spring's scheduler and Highlander run a method on one instance. A direct call of the method, such as one of a test or a
- * controller, is not guarded: it runs at once, on the instance that calls.
+ * <p>Only calls by Spring's scheduler and by Highlander are limited to one instance. A direct call of the method, such as from
+ * a test or a controller, is not guarded: it runs at once, on the calling instance.
  *
- * <p>A method has no parameters, or a {@link dev.highlander.Term}. When the key is lost, it is interrupted and has to end: see
- * {@code highlander.when-stuck}.
+ * <p>A method has no parameters, or a {@link dev.highlander.Term}. When the key is lost, the method is interrupted and has to
+ * end: see {@code highlander.when-stuck}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -58,7 +59,8 @@ public @interface ClusterSingleton {
     /**
      * How long an orderly stop may take, such as {@code 30s} or {@code 0s}. After that, the singleton is interrupted again and
      * counts as stuck. The default is five seconds. A run of a {@code @Scheduled} method may finish within this time before it
-     * is interrupted; its default is {@code spring.lifecycle.timeout-per-shutdown-phase}. May have {@code ${placeholders}}.
+     * is interrupted. For such a method, the default is {@code spring.lifecycle.timeout-per-shutdown-phase}. May have
+     * {@code ${placeholders}}.
      */
     String grace() default "";
 

@@ -131,7 +131,10 @@ public class HighlanderAutoConfiguration {
         return new LocksWatch(locks, properties.health().disconnectedAfter());
     }
 
-    /** Spring must not close this bean. {@link SingletonsLifecycle} stops the singleton beans, and closing the locks ends all others. */
+    /**
+     * Spring must not close this bean. {@link SingletonsLifecycle} stops the singleton beans, and closing the locks ends all
+     * other singletons.
+     */
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
     Highlander highlander(

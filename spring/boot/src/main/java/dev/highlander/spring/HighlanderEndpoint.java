@@ -39,7 +39,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  */
 @Endpoint(id = "highlander", defaultAccess = Access.READ_ONLY)
 public final class HighlanderEndpoint {
-    /** The most keys whose holders one request looks up. */
+    /** The maximum number of keys whose holders one request looks up. */
     private static final int MOST_QUESTIONS = 50;
 
     private static final long PATIENCE_MILLIS = 2000;

@@ -49,7 +49,7 @@ public class HighlanderHttpAutoConfiguration {
         return new SingletonRequestsInstaller(requests);
     }
 
-    /** Does the same for {@link WebClient}. A separate class, because WebFlux may be absent. */
+    /** Lets a {@link WebClient} call singletons by name. A separate class, because WebFlux may be absent. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(WebClient.class)
     static class Reactive {

@@ -34,10 +34,10 @@ import org.springframework.util.ErrorHandler;
  *
  * <p>This class replaces a {@code LockRegistryLeaderInitiator}. The instance that holds the key {@code reports} publishes an
  * {@link OnGrantedEvent}, and an {@link OnRevokedEvent} before it gives the key up. Another instance is granted the role only
- * after all listeners of that event have returned, so they must stop the work that they started. If a listener of either event
- * fails, all listeners still get the {@link OnRevokedEvent}.
+ * after all listeners of the revocation have returned, so these listeners must stop the work that they started. If a listener
+ * of either event fails, all listeners still get the {@link OnRevokedEvent}.
  *
- * <p>Spring Integration stops an endpoint that polls without waiting for its last poll, so that poll can still run when another
+ * <p>Spring Integration does not wait for the last poll when it stops a polling endpoint. That poll can still run when another
  * instance is granted the role.
  */
 public final class LeaderRoles {

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Judges the health of this instance: it is up if its lock service is reachable and no child is stuck. A standby is up too. The
- * health indicators of both lines of Boot use this class.
+ * health indicators of Boot 3 and Boot 4 use this class.
  */
 public final class LocksHealth {
     private final Locks locks;

@@ -22,7 +22,7 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
     private final SingletonRoutes routes;
     private final Duration patience;
 
-    /** Requests wait for an instance for at most {@code patience}. */
+    /** A request waits at most {@code patience} for an instance that runs the singleton. */
     public ReactiveSingletonRequests(Highlander highlander, Duration patience) {
         this.routes = new SingletonRoutes(highlander);
         this.patience = patience;
@@ -91,7 +91,7 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
                     left.compareTo(SingletonRoutes.PAUSE) < 0 ? left : SingletonRoutes.PAUSE);
         }
 
-        /** Emits the first wanted location, or the present one after {@code max}. */
+        /** Emits the first location that matches {@code wanted}, or the current location after {@code max}. */
         private Mono<Location> await(Predicate<Location> wanted, Duration max) {
             Location now = locator.location();
             if (wanted.test(now)) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outcome {@code DONE}, or why it was not done: {@code NOT_HELD}, {@code NOT_WAITING}, {@code LATE} or {@code NO_ANSWER}
  * @param nodes the instances that have answered
- * @param lasting whether instances that start later obey too. Null for a handover, which does not concern them
+ * @param lasting whether instances that start later obey too. Null for a handover, which does not affect later instances
  */
 public record RequestReport(
         String outcome, List<String> nodes, @Nullable Boolean lasting) {

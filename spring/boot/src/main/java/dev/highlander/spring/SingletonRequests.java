@@ -29,7 +29,7 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
     private final SingletonRoutes routes;
     private final Duration patience;
 
-    /** Requests wait for an instance for at most {@code patience}. */
+    /** A request waits at most {@code patience} for an instance that runs the singleton. */
     public SingletonRequests(Highlander highlander, Duration patience) {
         this.routes = new SingletonRoutes(highlander);
         this.patience = patience;

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tracks how long a lock service has been unreachable, and why. After a refusal, it tries again every few seconds and reports
- * that it is connecting. It still counts as refused until it is reached.
+ * Tracks how long a lock service has been unreachable, and why. After a refusal, the lock service retries every few seconds and
+ * reports that it is connecting. This record still counts it as refused until a connection succeeds.
  *
  * @param phase its latest phase
  * @param reached whether it grants claims, or will after its first wait
  * @param refused whether there was a refusal since it was last reached
- * @param since when it was last reached, or when the tracking began
+ * @param since when it was last reached, or when the tracking began, in nanoseconds
  * @param problem the latest problem that it reported
  */
 public record Reachability(Phase phase, boolean reached, boolean refused, long since, Optional<Problem> problem) {

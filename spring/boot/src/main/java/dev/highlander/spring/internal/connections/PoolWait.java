@@ -25,7 +25,10 @@ final class PoolWait {
 
     /** A separate class, because HikariCP may be absent. */
     private static final class Hikari {
-        /** HikariCP validates its idle connections one by one. After each dead one it checks the time, but not the interrupt. */
+        /**
+         * HikariCP validates its idle connections one by one. After each dead connection it checks its timeout, but not the
+         * interrupt flag.
+         */
         static Optional<Duration> of(DataSource source, boolean tied) {
             try {
                 if (!(source instanceof HikariDataSource) && !source.isWrapperFor(HikariDataSource.class)) {

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Warns of data sources on which a singleton can wait longer than it has time to stop. When a key is lost, {@link
- * TermConnections} aborts the singleton's connections, and ends its wait for a known pool. It can't do so for subclasses of
- * HikariCP, or for data sources without a proxy.
+ * Warns of data sources that can block a singleton for longer than it has to stop. When a key is lost, {@link TermConnections}
+ * aborts the singleton's connections, and ends its wait for a known pool. It can't do so for subclasses of HikariCP, or for
+ * data sources without a proxy.
  *
  * @param lease the lease of the locks. A singleton has 0.3 of it to stop
  * @param halts whether the JVM is halted if a singleton does not stop. Otherwise the singleton runs beside its successor
@@ -53,7 +53,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
         }
     }
 
-    /** A database in the memory of this process does not freeze. */
+    /** Excludes in-memory databases, because they can't hang independently of this process. */
     private static boolean isServer(DataSource source) {
         return (LocksFactory.POSTGRES && isPostgres(source))
                 || DataSourceUrl.of(source)

@@ -28,11 +28,11 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Turns each data source of the application into a {@link TermDataSource} for the threads of singletons. Their connections are
- * aborted when their key is lost. Other threads get their connections unchanged.
+ * Turns each data source of the application into a {@link TermDataSource} for the threads of singletons. A singleton's
+ * connections are aborted when its key is lost. Other threads get their connections unchanged.
  *
- * <p>The proxy extends the class of the data source, because applications inject that class. It comes before all other wrappers, so
- * that they wrap the proxy.
+ * <p>The proxy extends the class of the data source, because applications inject that class. This post-processor runs first, so
+ * that all other wrappers wrap the proxy.
  */
 public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
@@ -42,7 +42,10 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
-    /** Spring's wrappers may connect only when a connection is used, so even aborting one could wait for the database. */
+    /**
+     * Spring's wrappers get no proxy. They may connect only when a connection is used, so even an abort could wait for the
+     * database.
+     */
     private static final String WRAPPER = "org.springframework.jdbc.datasource.DelegatingDataSource";
 
     /** The data sources that other beans already hold, because of a circular dependency. Spring refuses a proxy for them. */
@@ -116,7 +119,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     }
 
     private static final class Tie implements MethodInterceptor {
-        /** The deprecated class is known by name only, because its module may be absent. */
+        /** The deprecated class in highlander-postgres is given by name, because its module may be absent. */
         private static final Set<String> NAMES =
                 Set.of(TermDataSource.class.getName(), "dev.highlander.postgres.TermDataSource");
 

@@ -6,7 +6,10 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** Adds {@link ReactiveSingletonRequests} to all beans that are builders. That bean is created only when a request needs it. */
+/**
+ * Adds {@link ReactiveSingletonRequests} to every {@code WebClient.Builder} bean. The filter's own bean is created only when a
+ * request needs it.
+ */
 public final class ReactiveSingletonRequestsInstaller implements BeanPostProcessor {
     private final ExchangeFilterFunction filter;
 

@@ -7,7 +7,10 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/** Adds {@link SingletonRequests} to all beans that are HTTP clients. That bean is created only when a request needs it. */
+/**
+ * Adds {@link SingletonRequests} to all beans that are HTTP clients. The interceptor's own bean is created only when a request
+ * needs it.
+ */
 public final class SingletonRequestsInstaller implements BeanPostProcessor {
     private final ClientHttpRequestInterceptor interceptor;
 

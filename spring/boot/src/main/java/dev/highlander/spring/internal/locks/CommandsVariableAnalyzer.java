@@ -12,8 +12,8 @@ import org.springframework.core.annotation.Order;
 
 /**
  * Explains why a variable of the {@code highlander} command, such as {@code HIGHLANDER_POSTGRES}, fails in an application.
- * Spring reads it as a value for a whole group of properties. Runs before Boot's own analyzer, which only reports a missing
- * converter.
+ * Spring reads the variable as a value for a whole group of properties. Runs before Boot's own analyzer, which only reports a
+ * missing converter.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class CommandsVariableAnalyzer extends AbstractFailureAnalyzer<BindException> {
@@ -46,7 +46,7 @@ class CommandsVariableAnalyzer extends AbstractFailureAnalyzer<BindException> {
                 cause);
     }
 
-    /** Boot's own analyzer would print such a value, with its password. */
+    /** Whether the value may be a URL. Boot's own analyzer would print the URL with its password. */
     private static boolean isUrl(@Nullable ConfigurationProperty property) {
         return property != null && !property.getValue().toString().matches("[\\w -]*");
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.util.ClassUtils;
 
-/** Asks {@code highlander-jdbc}, which an application may lack, for the URL of a data source. */
+/** Reads the URL of a data source with {@code highlander-jdbc}, if the application has that module. */
 public final class DataSourceUrl {
     private static final boolean READABLE =
             ClassUtils.isPresent("dev.highlander.jdbc.JdbcLocks", DataSourceUrl.class.getClassLoader());

@@ -26,7 +26,10 @@ final class LockProperties {
     private final @Nullable String schema;
     private final @Nullable String application;
 
-    /** The last three are {@code highlander.url}, {@code highlander.jdbc.schema} and {@code spring.application.name}. */
+    /**
+     * The last three parameters are the values of {@code highlander.url}, {@code highlander.jdbc.schema} and
+     * {@code spring.application.name}.
+     */
     LockProperties(
             HighlanderProperties properties,
             @Nullable String url,
@@ -38,7 +41,7 @@ final class LockProperties {
         this.application = application;
     }
 
-    /** Whether the properties choose a lock service, and do not leave that to the application's database. */
+    /** Whether the properties name a lock service, instead of defaulting to the application's database. */
     boolean chooseService() {
         return url != null
                 || properties.locks() != null
@@ -46,8 +49,9 @@ final class LockProperties {
     }
 
     /**
-     * Returns the URL of the lock service. Empty if {@link LockChoice} has to choose a database. An empty {@code highlander.url} is
-     * refused: with the application's database instead, this instance might not exclude the others.
+     * Returns the URL of the lock service. Empty if {@link LockChoice} has to choose a database. An empty
+     * {@code highlander.url} is refused: an instance that fell back to the application's database might not exclude the other
+     * instances.
      */
     Optional<String> url() {
         if (url == null) {
@@ -86,7 +90,10 @@ final class LockProperties {
         return url == null ? own : "highlander.url, or " + own;
     }
 
-    /** Returns the settings for the {@link #url()}, which {@code provider} has accepted. Properties of other kinds are ignored. */
+    /**
+     * Returns the settings for the {@link #url()}, which {@code provider} has accepted. Properties of other lock services are
+     * ignored.
+     */
     LockSettings settings(String provider) {
         LockService kind = properties.locks();
         if (kind != null && !providerOf(kind).equals(provider)) {
@@ -137,7 +144,7 @@ final class LockProperties {
         return value == null || value.toString().isBlank() ? settings : settings.set(name, value.toString());
     }
 
-    /** White space counts in a secret. */
+    /** Keeps a blank value, because white space is significant in a secret. */
     private static LockSettings withSecret(LockSettings settings, String name, @Nullable String value) {
         return value == null || value.isEmpty() ? settings : settings.set(name, value);
     }

@@ -63,7 +63,7 @@ public final class LocksFactory {
         return ClassUtils.isPresent(type, LocksFactory.class.getClassLoader());
     }
 
-    /** Opens the locks. A test gets temporary ones if it names no lock service and has no suitable database. */
+    /** Opens the locks. A test gets temporary locks if it names no lock service and has no suitable database. */
     public Locks open() {
         if (!isTest() || lockProperties.chooseService()) {
             return configured();
@@ -105,7 +105,7 @@ public final class LocksFactory {
         }
         LockSettings settings = lockProperties.settings(provider.name());
         if (provider.name().equals("postgres")) {
-            // The locks must connect exactly as the ticks do, and a provider can't be given the driver's properties.
+            // Bypass the provider, which takes no driver properties: the locks must connect as the tick table does.
             return postgres(lockProperties.origin(), new ApplicationDatabase(url, null, null));
         }
         if (provider.name().equals("jdbc")) {
@@ -196,7 +196,7 @@ public final class LocksFactory {
 
     /**
      * Falls back to tables for a database that is not Postgres. Throws {@code refusal} if the properties or the database rule
-     * them out.
+     * out tables.
      */
     private Locks otherThanPostgres(String dataSource, DataSource source, SetupException refusal) {
         ApplicationDatabase database = DataSourceUrl.of(source)
@@ -244,7 +244,7 @@ public final class LocksFactory {
                 lockProperties.node());
     }
 
-    /** Hands over the data source itself, because its log-in may change while the application runs. */
+    /** Passes the data source itself to the locks, not its URL, because its log-in may change while the application runs. */
     private Locks postgres(String dataSource, DataSource source) {
         PostgresService postgres = postgres();
         try {

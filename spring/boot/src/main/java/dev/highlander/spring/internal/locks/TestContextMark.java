@@ -11,7 +11,7 @@ import org.springframework.test.context.MergedContextConfiguration;
 final class TestContextMark implements ContextCustomizerFactory {
     static final String BEAN = "highlanderTestContextMark";
 
-    /** Equal to every other, since Spring shares a context among tests whose customizers are equal. */
+    /** A record, so that all marks are equal. Spring shares a context only among tests whose customizers are equal. */
     private record Mark() implements ContextCustomizer {
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {

@@ -16,7 +16,10 @@ final class CronTicks extends CronTrigger {
     private final @Nullable Instant resumeAt;
     private final Queue<Instant> due = new ConcurrentLinkedQueue<>();
 
-    /** {@code resumeAt} is the latest tick that has begun. If later ticks are overdue, the latest of them fires at once. */
+    /**
+     * {@code resumeAt} is the latest tick that has begun. If later ticks are overdue, only the last overdue tick fires, at
+     * once.
+     */
     CronTicks(CronTask task, @Nullable Instant resumeAt) {
         super(task.getExpression());
         this.cron = (CronTrigger) task.getTrigger(); // the task's trigger knows the time zone

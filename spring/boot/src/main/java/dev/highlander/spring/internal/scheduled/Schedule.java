@@ -18,7 +18,8 @@ import org.springframework.util.StringValueResolver;
  * The {@code @Scheduled} methods of a bean that share a key. Each term of the key begins their schedules anew.
  *
  * @param processor the post-processor that knows the application's scheduler
- * @param methods maps each annotated method to the one to call on the bean. The two differ if the bean is a proxy of interfaces
+ * @param methods maps each annotated method to the method to call on the bean. The two differ if the bean is an interface-based
+ *     proxy
  * @param ticks the record of the ticks of cron schedules
  * @param catchUp whether the latest tick that never began is run when a term begins
  */

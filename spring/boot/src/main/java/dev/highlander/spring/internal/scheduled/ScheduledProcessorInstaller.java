@@ -18,7 +18,7 @@ public final class ScheduledProcessorInstaller implements BeanFactoryPostProcess
             return;
         }
         for (String name : beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false)) {
-            // A subclass stays. It may be Highlander's own, installed by ahead-of-time processing.
+            // Leave a subclass in place. It may be Highlander's own, installed by ahead-of-time processing.
             if (registry.containsBeanDefinition(name)
                     && beans.getType(name, false) == ScheduledAnnotationBeanPostProcessor.class) {
                 BeanDefinition springs = registry.getBeanDefinition(name);

@@ -46,7 +46,7 @@ public final class ScheduledRun implements SchedulingAwareRunnable {
         this.observations = observations;
     }
 
-    /** Returns the trigger that replaces the one of {@code task} for this run. */
+    /** Returns the trigger to use for this run instead of the trigger of {@code task}. */
     CronTicks on(CronTask task, String zone) {
         id = (method.getName() + "() " + task.getExpression() + " " + zone).strip();
         Optional<Instant> begun;

@@ -17,8 +17,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records ticks in a table beside the ledger, with one row for each cron schedule. The row has the token of the latest term. So
- * no tick can begin under an earlier term, whatever its node believes.
+ * Records ticks in a table beside the ledger, with one row for each cron schedule. The row holds the token of the latest term.
+ * A node in an earlier term therefore can't begin a tick, even if it believes that it still holds the key.
  */
 public final class TickTable implements Ticks {
     static final String COLUMNS = " (namespace text, key text, schedule text, tick timestamptz not null,"
@@ -74,7 +74,7 @@ public final class TickTable implements Ticks {
 
     /**
      * Also counts all ticks before now as begun, so that only one of several missed ticks runs. Ignores a recorded tick that is
-     * an hour ahead of the server's clock: a wrong clock must not keep other instances from running.
+     * more than an hour ahead of the server's clock: a wrong clock must not keep other instances from running.
      */
     @Override
     public boolean begin(String schedule, Term term, Instant tick) throws Exception {
@@ -131,8 +131,8 @@ public final class TickTable implements Ticks {
     }
 
     /**
-     * Finds or creates the table. A node creates it beside the ledger, but one on the search path wins, because earlier
-     * versions use it.
+     * Finds or creates the table. The lock service creates it beside the ledger. A table on the search path takes precedence,
+     * because earlier versions use that table.
      */
     private synchronized String table(Connection connection) throws SQLException {
         if (found == null) {

@@ -21,7 +21,7 @@ public interface Ticks {
 
     /**
      * Called when {@code term} begins. Returns the latest tick of {@code method} that began in an earlier term, or the start of
-     * its first term. Empty if nothing is recorded.
+     * the first term if no tick has begun. Empty if nothing is recorded.
      */
     Optional<Instant> begunUntil(String method, Term term) throws Exception;
 

@@ -10,8 +10,8 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Tells which lifecycle beans Spring starts. Before Spring starts a bean that starts by itself, it starts all plain lifecycle
- * beans that this bean depends on. It follows these dependencies even through beans that do not start by themselves.
+ * Tells which lifecycle beans Spring starts. Before Spring starts an auto-startup bean, it starts all plain lifecycle beans
+ * that the bean depends on. Spring follows these dependencies even through beans without auto-startup.
  */
 final class AutoStartups {
     private final ConfigurableListableBeanFactory beans;
@@ -40,7 +40,7 @@ final class AutoStartups {
         return Optional.empty();
     }
 
-    /** Whether Spring would start another bean too, if a bean that starts by itself depended on {@code name}. */
+    /** Whether a dependency of an auto-startup bean on {@code name} would make Spring start a plain lifecycle bean. */
     boolean wouldFollowFrom(String name) {
         return wouldFollowFrom(name, new HashSet<>());
     }
@@ -58,7 +58,7 @@ final class AutoStartups {
         return lifecycle instanceof SmartLifecycle smart && smart.isAutoStartup();
     }
 
-    /** Returns the factory of a factory bean, because Spring never starts the product. */
+    /** For a factory bean, returns the factory itself, because Spring never starts the product. */
     private @Nullable Lifecycle lifecycle(String name) {
         return beans.getSingleton(name) instanceof Lifecycle lifecycle ? lifecycle : null;
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.context.Lifecycle;
 
 /**
- * Warns of a lifecycle bean that has stopped by itself, as a listener container does after some errors. It is not started again,
- * because it may have done its only job.
+ * Warns of a lifecycle bean that has stopped by itself, as a listener container does after some errors. The bean is not
+ * restarted, because it may have done its only job.
  */
 final class LifecycleWatch {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");

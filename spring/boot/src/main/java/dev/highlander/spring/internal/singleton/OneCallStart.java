@@ -7,12 +7,12 @@ import dev.highlander.supervisor.Start;
 import dev.highlander.time.Time;
 
 /**
- * Starts work that a single call sets going: a lifecycle bean, or the listeners of an event. Part of the work may still run
- * after that call has failed. So the work is then stopped, and its key is kept until it has ended.
+ * Starts work by a single call: a lifecycle bean, or the listeners of an event. Part of the work may still run after that call
+ * has failed. So the work is then stopped, and its key is kept until it has ended.
  *
  * @param <S> the object that runs
  * @param id the id of the child
- * @param service stops the work. Its own start does nothing
+ * @param service stops the work. Its own {@code start} does not start the work
  * @param begin starts the work
  */
 public record OneCallStart<S>(String id, Service<S> service, Runnable begin) implements Start {

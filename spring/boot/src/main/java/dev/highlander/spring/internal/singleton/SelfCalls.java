@@ -88,7 +88,7 @@ final class SelfCalls {
                 String descriptor,
                 @Nullable String signature,
                 String @Nullable [] exceptions) {
-            // The subclass is read first, and its method overrides this one.
+            // Skip an overridden method: the subclass was read first.
             return calls.containsKey(name + descriptor) ? new MethodVisitor(api) {} : new Body(name + descriptor);
         }
     }

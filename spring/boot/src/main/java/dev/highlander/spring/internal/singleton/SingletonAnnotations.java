@@ -62,7 +62,7 @@ record SingletonAnnotations(
                 && beans.getBeanDefinition(name).isAbstract();
     }
 
-    /** Returns the class that has the annotations, even if a proxy of interfaces hides it. */
+    /** Returns the class that has the annotations, even if an interface-based proxy hides it. */
     private static @Nullable Class<?> typeOf(ConfigurableListableBeanFactory beans, String name) {
         Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
         if (type == null || !Proxy.isProxyClass(type) || !beans.containsSingleton(name)) {
@@ -93,7 +93,10 @@ record SingletonAnnotations(
                 onBean == null ? List.of() : scheduled(type, onMethods.keySet()));
     }
 
-    /** Spring's own classes are skipped, because they are many and some can't be introspected. Its samples are applications. */
+    /**
+     * Spring's own classes are skipped, because they are many and some can't be introspected. Spring's sample applications are
+     * not skipped.
+     */
     private static boolean isOfSpring(Class<?> type) {
         return type.getName().startsWith("org.springframework.")
                 && !type.getName().startsWith("org.springframework.samples.");

@@ -27,7 +27,7 @@ final class SingletonBeans {
     /** The scope of Spring Cloud's {@code @RefreshScope}. Its beans are made anew when the configuration changes. */
     private static final String REFRESH = "refresh";
 
-    /** The scopes that have one bean at a time behind their proxy. {@code application} is that of the servlet container. */
+    /** The scopes that have one bean at a time behind their proxy. {@code application} is the servlet container's scope. */
     private static final Set<String> ONE_AT_A_TIME = Set.of("application", REFRESH);
 
     private final ConfigurableListableBeanFactory beans;
@@ -79,7 +79,7 @@ final class SingletonBeans {
     }
 
     private void requireOne(String name, String origin) {
-        // The proxy is one bean, even if there is another bean behind it for each request.
+        // Spring counts a scoped proxy as one bean, even if it has a new target for each request.
         boolean isProxyOfMany = scopeBehindProxy(name)
                 .filter(scope -> !ONE_AT_A_TIME.contains(scope))
                 .isPresent();
@@ -88,7 +88,7 @@ final class SingletonBeans {
         }
     }
 
-    /** A refresh waits until all calls of the bean have returned, and later calls wait for the refresh. */
+    /** A loop blocks a refresh, which waits until all calls of the bean have returned. Later calls then wait for the refresh. */
     private void warnOfRefresh(String name, String origin) {
         if (scopeBehindProxy(name).filter(REFRESH::equals).isPresent()) {
             LOG.log(

@@ -46,11 +46,11 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
 
     /**
      * The thread that was interrupted while it waited in {@link #stop}. This happens to a child that ends its own application.
-     * Only {@link #destroy} restores the interrupt, because it would otherwise cut short the stop of other beans.
+     * The interrupt is restored only in {@link #destroy}, because an earlier interrupt would cut short the stop of other beans.
      */
     private volatile @Nullable Thread interrupted;
 
-    /** The names of the beans that are singletons or have some. Null before the search. */
+    /** The names of the beans that are singletons or have singleton methods. Null before the search. */
     private volatile @Nullable Set<String> known;
 
     // Guarded by this.
@@ -116,14 +116,18 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     }
 
     /**
-     * Makes Spring stop and destroy {@code bean} after the singletons. The same holds for the beans of this phase that it uses.
+     * Makes Spring stop and destroy {@code bean} after the singletons, together with the beans of this phase that {@code bean}
+     * uses.
      */
     private void stopBefore(String bean) {
         dependOn(bean);
         stopBeforeWhatItUses(bean, new HashSet<>());
     }
 
-    /** Spring orders a phase by dependencies, but follows them only through lifecycle beans. So this adds the indirect ones. */
+    /**
+     * Spring orders a phase by dependencies, but follows them only through lifecycle beans. This method therefore registers the
+     * indirect dependencies.
+     */
     private void stopBeforeWhatItUses(String bean, Set<String> seen) {
         for (String used : beans.getDependenciesForBean(bean)) {
             if (seen.add(used)) {
@@ -136,8 +140,8 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     }
 
     /**
-     * Adds no dependency that would make Spring start a lifecycle bean on every instance. That matters more than the order of
-     * stops.
+     * Adds no dependency that would make Spring start a lifecycle bean on every instance. Avoiding a second copy matters more
+     * than the order of stops.
      */
     private void dependOn(String bean) {
         if (!new AutoStartups(beans).wouldFollowFrom(bean)) {
@@ -202,7 +206,7 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
                 "highlander-stop");
         closer.start();
         if (ScheduledRun.isOnThisThread()) {
-            Thread.currentThread().interrupt(); // the run ends its own application, and would wait for itself
+            Thread.currentThread().interrupt(); // a run that closes its own application would wait for itself
         }
         try {
             closer.join(Math.max(1, patienceOfSpring.toMillis()));
@@ -228,7 +232,7 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
         CountDownLatch closing = new CountDownLatch(latestFirst.size());
         for (Singleton singleton : latestFirst) {
             Thread closer = new Thread(() -> close(singleton, closing), "highlander-stop " + singleton.key());
-            closer.setDaemon(false); // would be inherited from a child that stops its own application
+            closer.setDaemon(false); // otherwise inherited from a child that stops its own application
             closer.start();
         }
         alive.countDown();
@@ -250,8 +254,8 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     }
 
     /**
-     * Closes the singleton, then keeps the JVM alive while its child still ends the application. Otherwise the exit status
-     * would be lost.
+     * Closes the singleton, then keeps the JVM alive for a child that is still shutting the application down. Otherwise the
+     * child's exit status would be lost.
      */
     private void close(Singleton singleton, CountDownLatch closing) {
         try {

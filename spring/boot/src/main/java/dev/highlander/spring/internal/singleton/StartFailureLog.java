@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Logs once what to do about a singleton that can't be started. The failure does not fail the application's start. It happens
- * later, on the instance that is granted the key.
+ * Logs once what to do about a singleton that can't be started. Such a failure can't abort the application's start, because it
+ * happens later, on the instance that is granted the key.
  */
 public final class StartFailureLog implements SingletonListener {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");

@@ -35,8 +35,8 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
  */
 final class UnguardedCalls {
     /**
-     * Annotations that make Spring call a method, besides all that end in {@code Listener}. Simple names, because most of their
-     * libraries may be absent.
+     * Annotations that make Spring call a method, in addition to all annotations whose name ends in {@code Listener}. Simple
+     * names, because most of their libraries may be absent.
      */
     private static final Set<String> ANNOTATIONS = Set.of(
             "Scheduled",
@@ -122,7 +122,7 @@ final class UnguardedCalls {
         MethodFilter entries = method -> ENTRIES.contains(method.getName());
         for (Method entry : MethodIntrospector.selectMethods(type, entries)) {
             refuseAsync(origin, entry, type);
-            // Highlander starts a lifecycle bean itself. ChildFactory refuses one that Spring would start too.
+            // Highlander starts a lifecycle bean itself. ChildFactory refuses the bean if Spring would start it too.
             Stream<Class<?>> others = INTERFACES.stream().filter(each -> each != Lifecycle.class);
             refuseCall(origin, entry, call(entry, type, others, definition));
         }
