@@ -1,4 +1,4 @@
-/** Auto-configurations for Spring Boot 4. They use types that each line of Boot keeps in another package. */
+/** Auto-configurations for Spring Boot 4. They use types whose packages differ between Boot 3 and Boot 4. */
 @NullMarked
 package dev.highlander.spring.boot4;
 
