@@ -38,7 +38,7 @@ final class FakeLocksRegistrar implements ImportBeanDefinitionRegistrar {
                 : FakeLocks.withoutLease(Time.system());
     }
 
-    /** Removes the application's own beans of locks before they are created. */
+    /** Removes the application's own {@code Locks} beans before they are created. */
     static final class Alone implements BeanDefinitionRegistryPostProcessor {
         @Override
         public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {}
