@@ -22,8 +22,8 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
     }
 
     /**
-     * Drains a node or pauses a key, and stores that in the lock service if it can. Blocks until the nodes that answer
-     * run nothing.
+     * Drains a node or pauses a key, and stores the standstill if the lock service keeps notes. Blocks until every node that
+     * answers has stopped the affected children.
      *
      * @param notes the notes of the lock service, if it has any
      * @param name the node or the key

@@ -31,8 +31,8 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
     }
 
     /**
-     * Asks the node that has {@code key} to stop its child, and to leave the key to others for a minute. Blocks until that node
-     * answers, which is before the child has stopped.
+     * Asks the node that has {@code key} to stop its child, and to leave the key to others for a minute. Blocks until the holder
+     * answers. The child may still be stopping then.
      *
      * @param asker the name of the caller, for the holder's log
      * @deprecated This was public for the command line only. Use {@link Highlander#stepDown(Key)}.
@@ -45,8 +45,8 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
     }
 
     /**
-     * Asks all nodes but {@code to} to leave {@code key} to that node. Blocks until it has the key. Does nothing unless
-     * it is a standby.
+     * Asks all nodes but {@code to} to leave {@code key} to that node. Blocks until {@code to} has the key. Does
+     * nothing unless {@code to} is a standby.
      *
      * @param asker the name of the caller, for the logs of the nodes
      * @deprecated This was public for the command line only. Use {@link Highlander#move(Key, String)}.

@@ -68,7 +68,7 @@ public final class Highlander implements AutoCloseable {
     private static final Duration LONGEST = Duration.ofDays(1);
     /** The longest time that a request to other nodes may take. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** The time that some lock services take for a question and its answer. */
+    /** How long to wait for a node's answer. Some lock services are slow to carry messages. */
     private static final Duration ANSWER = Duration.ofNanos(MoveMachine.ANSWER_NANOS);
 
     private final Locks locks;
@@ -108,7 +108,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Connects to the lock service at {@code url}. Returns at once, whether it can be reached or not. {@link #close()} disconnects.
+     * Connects to the lock service at {@code url}. Returns at once, even if the service is unreachable. {@link #close()}
+     * disconnects.
      *
      * <ul>
      *   <li>{@code postgres://user@host/database} or {@code jdbc:postgresql://host/database}: advisory locks, with highlander-postgres
@@ -123,14 +124,14 @@ public final class Highlander implements AutoCloseable {
         return connect(LockSettings.of(url));
     }
 
-    /** Does what {@link #connect(String)} does, with a namespace, a lease or other settings. */
+    /** Like {@link #connect(String)}, but with a namespace, a lease or other settings. */
     public static Highlander connect(LockSettings settings) {
         Objects.requireNonNull(settings, "settings");
         Locks locks = LockServices.of(Context.PLAIN).find(settings).open(settings);
         return with(locks).with(changed -> changed.ownsLocks = true);
     }
 
-    /** Uses locks that you have opened, and that stay yours to close. */
+    /** Uses locks that you have opened. You must close them yourself. */
     public static Highlander with(Locks locks) {
         Objects.requireNonNull(locks, "locks");
         Settings settings = new Settings();
@@ -188,17 +189,17 @@ public final class Highlander implements AutoCloseable {
      * Sets how long this node leaves the key to others when its child keeps ending here. The default is a minute; zero
      * turns this off.
      *
-     * <p>These ends are too many:
+     * <p>A crash loop begins with:
      *
      * <ul>
-     *   <li>with {@link #restartInPlace}, one more than its limit
-     *   <li>otherwise, for a {@linkplain #start(ChildSpec) started} child, the fourth in a row
-     *   <li>otherwise, for a {@linkplain #wrap(ChildSpec) wrapped} child, the fourth within five seconds
+     *   <li>the first end beyond the limit of {@link #restartInPlace}, if that is set
+     *   <li>otherwise, for a {@linkplain #start(ChildSpec) started} child, the fourth end in a row
+     *   <li>otherwise, for a {@linkplain #wrap(ChildSpec) wrapped} child, the fourth end within five seconds
      * </ul>
      *
-     * <p>This node then gives the key up, with {@link Reason#CRASH_LOOP}, and does not claim it until the time is over.
-     * The supervisor of a wrapped child is not told at first. It is told if the child keeps ending here again, unless
-     * the child has meanwhile run here for as long as this node stood aside.
+     * <p>This node then gives the key up, with {@link Reason#CRASH_LOOP}, and does not claim it for {@code howLong}.
+     * The supervisor of a wrapped child is notified only of the second crash loop on this node. That count is reset
+     * once the child has run here for {@code howLong}.
      *
      * @throws IllegalArgumentException if {@code howLong} is negative or longer than a day
      */
@@ -224,7 +225,8 @@ public final class Highlander implements AutoCloseable {
 
     /**
      * Sets the address at which other nodes can call this node, such as {@code http://10.0.0.5:8080}. {@link #locate}
-     * gives it to them while a child runs here. A child can {@linkplain Term#publish publish} another one for itself.
+     * returns the address while a child runs here. A child can {@linkplain Term#publish publish} a different address
+     * for itself.
      *
      * @param where an absolute URI of at most 500 characters. All nodes of the lock service can read it, so it must not
      *     contain a password
@@ -246,8 +248,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Names the nodes that should run the child. The key goes to one of them if any of them wants it. Other nodes wait
-     * two seconds after their own start, to give these a chance. A running child stays where it is.
+     * Names the nodes that should run the child. A preferred node gets the key if one claims it. Other nodes wait two
+     * seconds after their own start, so that preferred nodes can claim first. A running child stays where it is.
      *
      * <p>Give the same names on all nodes. A node without a name of its own goes by the name of its machine.
      */
@@ -314,8 +316,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Asks the node that has {@code key}, wherever it is, to stop the child and to leave the key to others for a minute. Waits until that
-     * node answers, for at most a minute. {@link Singleton#stepDown} does that on this node.
+     * Asks the holder of {@code key} to stop the child and to leave the key to others for a minute. Waits until that node
+     * answers, for at most a minute. {@link Singleton#stepDown} does the same for a singleton on this node.
      *
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
      */
@@ -420,7 +422,7 @@ public final class Highlander implements AutoCloseable {
      * Runs {@code task} on one node at a time, under {@code key}. Returns at once. The task runs here when this node is granted the
      * key, and should end when it is interrupted.
      *
-     * <p>This is short for {@code start(task(key, task))}, so a task that fails is restarted, and one that returns is too. Use
+     * <p>This is short for {@code start(task(key, task))}, so the task is restarted whether it fails or returns. Use
      * {@link #start} for a child with settings of its own.
      *
      * @throws IllegalStateException if the lock service is closed
@@ -456,7 +458,7 @@ public final class Highlander implements AutoCloseable {
         return open(key, child, restarts, Closer.HOOK);
     }
 
-    /** Wraps {@code child} to run on one node at a time under the key that is its id, as a child of a supervisor of yours. */
+    /** Wraps {@code child} for a supervisor of yours, so that it runs on one node at a time. The child's id is the key. */
     @CheckReturnValue
     public ChildSpec wrap(ChildSpec child) {
         return wrap(keyOf(child), child);
@@ -492,7 +494,7 @@ public final class Highlander implements AutoCloseable {
                 .toList();
     }
 
-    /** The locks that this uses. */
+    /** The locks that this {@code Highlander} uses. */
     public Locks locks() {
         return locks;
     }
@@ -513,8 +515,8 @@ public final class Highlander implements AutoCloseable {
 
     /**
      * Closes all {@link #singletons()} and waits for their children. Then closes the locks, if {@link #connect} has opened them.
-     * Idempotent. A child or a listener that calls this only begins it. Close a supervisor with {@linkplain #wrap wrapped} children
-     * first, or it will try to restart them.
+     * Idempotent. If a child or a listener calls this, the method starts closing and does not wait. Close a supervisor with
+     * {@linkplain #wrap wrapped} children first, or the supervisor will try to restart them.
      *
      * @throws StuckChildException if a child ignores its kill: its key is not released
      */
@@ -528,7 +530,7 @@ public final class Highlander implements AutoCloseable {
         for (OpenSingleton singleton : open) {
             try {
                 singleton.close();
-                if (singleton.state() != State.CLOSED) { // The caller is its child or a listener.
+                if (singleton.state() != State.CLOSED) { // The caller is the singleton's child or a listener.
                     closed = CompletableFuture.allOf(closed, singleton.closed().toCompletableFuture());
                 }
             } catch (StuckChildException e) {
@@ -560,8 +562,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Makes the spec of a supervision tree that is built from its term. Its stop has no time limit, unless the key is
-     * lost.
+     * Makes the spec of a supervision tree that is built from its term. The tree's stop has no time limit, unless the
+     * key is lost.
      */
     @CheckReturnValue
     public ChildSpec tree(String id, Function<? super Term, SupervisorSpec> tree) {

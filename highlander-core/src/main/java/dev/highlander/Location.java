@@ -42,17 +42,17 @@ public interface Location {
     Key key();
 
     /**
-     * Whether this node knows who has the key, or that nobody has it. False at first, and while the lock service is
-     * unreachable.
+     * Whether this node knows the key's holder, or knows that the key is free. False at first, and while the lock
+     * service is unreachable.
      */
     boolean isKnown();
 
-    /** The name of the node that has the key; empty if nobody has it, or if that is not known. */
+    /** The name of the holder; empty if the key is free or its holder is unknown. */
     Optional<String> node();
 
     /**
      * Whether the child is up on the holder. False while the holder settles, starts the child or stops it. Also false
-     * if the holder runs an earlier version, which can't tell.
+     * if the holder runs an earlier version, which does not report this.
      */
     boolean isRunning();
 

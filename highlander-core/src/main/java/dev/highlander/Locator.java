@@ -38,13 +38,13 @@ public interface Locator extends AutoCloseable {
     void refresh();
 
     /**
-     * Tells {@code listener} each new location, in order and on a thread for listeners.
+     * Calls {@code listener} with each new location, in order and on a listener thread.
      *
      * @return the subscription; close it to stop listening
      */
     Subscription listen(Consumer<? super Location> listener);
 
-    /** Ends the search. The location stays as it was. */
+    /** Stops following the key. The location keeps its last value. */
     @Override
     void close();
 }

@@ -1,6 +1,6 @@
 package dev.highlander;
 
-/** The term is over, or has too little time left for the next step. */
+/** The term has ended, or has too little time left for the next step. */
 public final class NotHeldException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

@@ -17,7 +17,8 @@ public enum Reason {
     /** The child was expected to report progress, and reported none for too long. */
     NO_PROGRESS,
     /**
-     * The child kept ending here. This node stands aside so that another can try, or gives up if it has done so before.
+     * The child kept ending on this node. The node stands aside so that another can try, or gives up if it has stood
+     * aside before.
      */
     CRASH_LOOP,
     /** The child has ended as it was asked to. */
@@ -34,7 +35,7 @@ public enum Reason {
     QUORUM,
     /** The lock service took the key away. */
     REVOKED,
-    /** This node was told to stand aside. */
+    /** This node was asked to stand aside. */
     STEPPED_DOWN,
     /** The singleton was closed. */
     CLOSED

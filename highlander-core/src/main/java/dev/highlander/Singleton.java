@@ -50,16 +50,16 @@ public interface Singleton extends AutoCloseable {
     /** Counts {@link #whichChildren()}: one child, which is active if it is alive here. */
     ChildCounts countChildren();
 
-    /** The expected rest of the settle; empty unless the state is SETTLING. */
+    /** The expected remaining time of the settle; empty unless the state is SETTLING. */
     Optional<Duration> settling();
 
     /**
-     * The time until this node claims the key again after a step-down, a crash loop or a backoff. Empty if it wants the
-     * key or has it. Also empty during a {@linkplain #standstill() standstill}, whose end is unknown.
+     * The time until this node claims the key again after a step-down, a crash loop or a backoff. Empty if this node
+     * claims or holds the key. Also empty during a {@linkplain #standstill() standstill}, whose end is unknown.
      */
     Optional<Duration> standingAside();
 
-    /** The drain of this node or the pause of this key, while one of them keeps the child from running here. */
+    /** The drain of this node or the pause of this key that currently keeps the child from running here. */
     default Optional<Standstill> standstill() {
         return Optional.empty();
     }
@@ -73,8 +73,8 @@ public interface Singleton extends AutoCloseable {
     boolean awaitRunning(Duration max) throws InterruptedException;
 
     /**
-     * Waits until this singleton is over on this node: it was closed, or its child ended and is not restarted. A lost key, a restart or
-     * a step-down does not end the wait.
+     * Waits until this singleton has ended on this node: it was closed, or its child ended and is not restarted. A lost key, a
+     * restart or a step-down does not end the wait.
      *
      * <pre>{@code
      * try (Highlander highlander = Highlander.connect(url)) {
@@ -100,8 +100,8 @@ public interface Singleton extends AutoCloseable {
     }
 
     /**
-     * Completes when this singleton is over on this node: it was closed, or its child ended and is not restarted.
-     * Dependent actions run on the thread of listeners, or at once if the singleton is already over.
+     * Completes when this singleton has ended on this node: it was closed, or its child ended and is not restarted.
+     * Dependent actions run on the listener thread, or at once if the singleton has already ended.
      */
     CompletionStage<Exit> closed();
 
@@ -113,7 +113,7 @@ public interface Singleton extends AutoCloseable {
      */
     void stepDown(Duration standAside);
 
-    /** Tells {@code listener} every transition from now on. */
+    /** Calls {@code listener} for every transition from now on. */
     Subscription listen(SingletonListener listener);
 
     /**

@@ -1,6 +1,6 @@
 package dev.highlander;
 
-/** Hears the transitions of a singleton, in order, on a thread of its own. */
+/** Receives the transitions of a singleton in order, on a thread that runs only listeners and logging. */
 @FunctionalInterface
 public interface SingletonListener {
     /**

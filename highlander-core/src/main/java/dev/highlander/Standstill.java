@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A node that is drained, or a key that is paused. Nothing runs on that node, or under that key, until somebody ends it.
+ * A node that is drained, or a key that is paused. Nothing runs on that node, or under that key, until somebody undrains or
+ * resumes it.
  *
- * @param kind whether a node or a key stands still
+ * @param kind whether a node is drained or a key is paused
  * @param name the name of the node, or the key
- * @param asker the name of the caller that asked for it
+ * @param asker the name of the caller that requested the standstill
  * @param since the time of the request
- * @param lasting whether the lock service remembers it; otherwise it ends with each process that has heard of it
+ * @param lasting whether the lock service stores the standstill; otherwise a node obeys it only until its process ends
  */
 public record Standstill(Kind kind, String name, String asker, Instant since, boolean lasting) {
-    /** The kinds of things that can stand still. */
+    /** The subject of a standstill: a drained node or a paused key. */
     public enum Kind {
         NODE,
         KEY
@@ -44,7 +45,7 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
     }
 
     /**
-     * Asks all nodes which standstills they obey. Returns their answers when {@code patience} is over.
+     * Asks all nodes which standstills they obey. Waits for {@code patience}, then returns their answers.
      *
      * @deprecated This was public for the command line only. Use {@link Status#standstills()}.
      */

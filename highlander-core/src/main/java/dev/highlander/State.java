@@ -14,7 +14,7 @@ public enum State {
     STOPPING,
     /** The child has ignored its kill. */
     STUCK,
-    /** The singleton is over on this node. */
+    /** The singleton has ended on this node. */
     CLOSED;
 
     /** Whether a child exists. */

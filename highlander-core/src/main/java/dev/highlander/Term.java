@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * none does I/O.
  *
  * <p>A child that is restarted in place gets a new {@code Term} object with the same token. The earlier object counts
- * as over, in case the earlier child has left code running.
+ * as ended, in case the earlier child has left code running.
  */
 public interface Term {
     /**
@@ -47,9 +47,7 @@ public interface Term {
      */
     boolean isHeld();
 
-    /**
-     * Whether the child's grace is over, so that it may no longer finish its step. This node may still hold the key.
-     */
+    /** Whether the child's grace has run out, so that the child must not finish its step. This node may still hold the key. */
     default boolean isKilled() {
         return false;
     }
@@ -69,7 +67,7 @@ public interface Term {
      * Checks that this node holds the key for {@code atLeast} from now. Call it right before a step that must not be
      * done twice.
      *
-     * @throws NotHeldException if the key is lost, or certain for a shorter time
+     * @throws NotHeldException if the key is lost, or is certain for less than {@code atLeast}
      */
     void ensureHeld(Duration atLeast);
 
@@ -80,8 +78,9 @@ public interface Term {
     void progress();
 
     /**
-     * Tells other nodes at which address the child can be called, in place of {@linkplain Highlander#address that of
-     * its node}. {@link Highlander#locate} finds it there. The default does nothing, for terms that a test implements.
+     * Tells other nodes at which address the child can be called, in place of
+     * {@linkplain Highlander#address that of its node}. {@link Highlander#locate} then returns this address. The
+     * default does nothing, for terms that a test implements.
      *
      * @throws IllegalArgumentException as for {@link Highlander#address}
      */
@@ -91,8 +90,9 @@ public interface Term {
      * Runs {@code hook} when the child is asked to stop, on another thread and before the child is interrupted. Use it
      * to close a socket that the child is blocked on. A hook that is added after the stop has begun runs at once.
      *
-     * <p>Hooks run in the order given. A hook may block: after 20 ms, the remaining hooks run beside it. The interrupt waits for
-     * the hooks, but at most 40 ms when the key is lost. In an orderly stop it waits at most a quarter of the grace, and 5 s.
+     * <p>Hooks run in the order given. A hook may block: after 20 ms, the remaining hooks run in parallel. The interrupt waits
+     * for the hooks, but at most 40 ms when the key is lost. In an orderly stop it waits at most a quarter of the grace, and
+     * never more than 5 s.
      *
      * @return the subscription. Close it to remove a hook that concerns only one of many steps; a running hook goes on
      */

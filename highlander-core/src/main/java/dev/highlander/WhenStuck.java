@@ -5,8 +5,9 @@ package dev.highlander;
  */
 public enum WhenStuck {
     /**
-     * Write a thread dump to standard error and halt this JVM with status {@value #EXIT_STATUS} before the lease ends:
-     * never two copies, at the price of this process. The default where the lock service promises "never two".
+     * Write a thread dump to standard error, and halt this JVM with status {@value #EXIT_STATUS} before the lease ends.
+     * This prevents a second copy, but ends the process. The default for a lock service that has a lease and promises
+     * "never two".
      */
     HALT,
     /** Log an error and go on: two copies may run until the child ends. The default on all other lock services. */

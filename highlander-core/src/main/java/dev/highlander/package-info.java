@@ -3,7 +3,7 @@
  * the child before another node can start its own.
  *
  * <p>A {@link dev.highlander.Singleton} goes from STANDBY through SETTLING, STARTING and RUNNING to STOPPING and back.
- * One class without threads and clock decides each step, and a runner carries it out.
+ * A state machine without threads or a clock decides each step, and a runner carries it out.
  *
  * <p>An uncertain key counts as not held. If no check is confirmed for a lease minus the time of a stop, the child is
  * stopped, whether or not the lock service answers.

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The worst times of a configuration, provided that the assumptions of the lock service hold.
+ * The worst-case times of a configuration, provided that the assumptions of the lock service hold.
  *
  * <p>They do not include the start of the child, round trips to the service, and delays of threads on a loaded machine.
  *

@@ -5,8 +5,8 @@ public interface Claim {
     /**
      * Leaves the queue. Idempotent. May be called from any thread, and returns at once.
      *
-     * <p>If the claimant was told of a grant, the key stays granted until the hold is released. Otherwise the hold is
-     * released without telling the claimant.
+     * <p>If the claimant was notified of a grant, the key stays granted until the hold is released. Otherwise the hold
+     * is released without notifying the claimant.
      */
     void withdraw();
 }

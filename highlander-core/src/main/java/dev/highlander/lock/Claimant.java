@@ -1,7 +1,7 @@
 package dev.highlander.lock;
 
 /**
- * Claims a key, and is told what becomes of the claim.
+ * Claims a key, and receives the events of the claim.
  *
  * <p>The service's thread calls the methods, in order for each claim. Each must return at once. The order for a hold is
  * {@code granted}, then at most one {@code startable}, with at most one {@code lost} at any time after {@code granted}.
@@ -21,8 +21,8 @@ public interface Claimant {
     void lost(Hold hold, Loss why);
 
     /**
-     * Whether everything that runs under a hold ends with this process. Other nodes may then take the death of this
-     * process for the end of the child. Return false if the child may start other processes, since those live on.
+     * Whether everything that runs under a hold ends with this process. Other nodes may then treat the death of this
+     * process as the end of the child. Return false if the child may start other processes, since those live on.
      */
     default boolean diesWithProcess() {
         return false;

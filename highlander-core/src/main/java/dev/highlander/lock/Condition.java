@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     attempt failed. While ready, it asks for a change of the configuration, although claims are granted
  */
 public record Condition(Phase phase, Optional<Problem> problem) {
-    /** The code of a service that is connected, but grants keys only when no earlier holder's child can still run. */
+    /** The problem code of a service that is connected, but grants keys only once no earlier holder's child can still run. */
     private static final String FIRST_WAIT = "FIRST_WAIT";
 
     /** The phases of a lock service. */

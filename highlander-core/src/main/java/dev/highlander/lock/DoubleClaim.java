@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A key that takes two locks: first that of its normal form, then that of the text as written. The claimant sees one hold.
  *
- * <p>Nodes can't wait for each other in a circle: a node that has only the second lock waits for nothing.
+ * <p>Nodes can't deadlock: a node that has only the second lock waits for nothing.
  */
 final class DoubleClaim implements Claim, Claimant {
     /** A hold of a service that counts the terms of each key separately. */
@@ -78,7 +78,7 @@ final class DoubleClaim implements Claim, Claimant {
     private final class DoubleHold implements Hold, Claimant {
         private final Hold first;
         private final CompletableFuture<Claim> claim = new CompletableFuture<>();
-        private volatile @Nullable Hold second; // the claimant is told once this is set
+        private volatile @Nullable Hold second; // once this is set, the claimant is notified
         private boolean released; // guarded by this
 
         // Only the service's thread uses these.
@@ -174,7 +174,10 @@ final class DoubleClaim implements Claim, Claimant {
             release(true, Hold::release);
         }
 
-        /** Releases the second lock first: the next node that gets the first then finds the second free. */
+        /**
+         * Releases the second lock before the first, so that the next node that gets the first lock finds the second
+         * lock free.
+         */
         private void release(boolean unlessTold, Consumer<Hold> how) {
             Hold told;
             synchronized (this) {

@@ -30,7 +30,7 @@ public interface Hold {
     void release();
 
     /**
-     * Does what {@link #release()} does, and tells a service that records its terms how this one ended.
+     * Like {@link #release()}, but also reports how the term ended, for a service that records its terms.
      *
      * @param ending how the term ended, in a few words for people, such as {@code stepped down}
      */

@@ -92,7 +92,7 @@ public sealed interface Key {
             try {
                 return parse(seen);
             } catch (IllegalArgumentException e) {
-                return this; // the normal form would be no valid key, as for invisible characters alone
+                return this; // the normal form is not a valid key, e.g. if the text is all invisible
             }
         }
 

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * A list of listeners, for authors of lock services. Methods may be called from any thread.
  *
- * <p>A listener that is added while an event is told may or may not hear of it, and hears of the next. A listener hears
- * of no event that is told after its subscription is closed. If a listener throws, the exception is logged and affects
- * nobody else.
+ * <p>A listener that is added during the delivery of an event may miss that event, but gets the next. A listener gets
+ * no event that is delivered after its subscription is closed. If a listener throws, the exception is logged and the
+ * other listeners still run.
  *
  * @param <E> the events
  */
@@ -24,7 +24,7 @@ public final class Listeners<E> {
     /** Makes an empty list. */
     public Listeners() {}
 
-    /** Adds a listener. A listener that is added twice is told twice. */
+    /** Adds a listener. A listener that is added twice is called twice. */
     public Subscription listen(Consumer<? super E> listener) {
         Place<E> place = new Place<>(Objects.requireNonNull(listener, "listener"));
         synchronized (this) {
@@ -40,16 +40,16 @@ public final class Listeners<E> {
         places = places.stream().filter(one -> one != place).toList();
     }
 
-    /** Whether anybody listens. */
+    /** Whether there is at least one listener. */
     public boolean areThere() {
         return !places.isEmpty();
     }
 
-    /** Tells all listeners on the calling thread, in the order in which they were added. */
+    /** Calls all listeners on the calling thread, in the order in which they were added. */
     public void tell(E event) {
         for (Place<E> place : places) {
             if (place.closed) {
-                continue; // it was closed while another listener was being told
+                continue; // the subscription was closed while an earlier listener ran
             }
             try {
                 place.listener.accept(event);

@@ -48,11 +48,11 @@ import org.jspecify.annotations.Nullable;
  * key within {@value #POLL_MILLIS} ms.
  *
  * <p>Two copies never run, provided that the file system is local (not NFS), all processes use the same directory, and
- * nobody deletes lock files. If a file is deleted all the same, its holder is told within a second ({@link
- * Loss#REVOKED}).
+ * nobody deletes lock files. If a file is deleted anyway, its holder is notified within a second
+ * ({@link Loss#REVOKED}).
  *
- * <p>Tokens are counted in the file. A new file begins at the wall clock's milliseconds. So tokens rise even if a
- * reboot has emptied the directory, unless the clock was set back meanwhile.
+ * <p>Tokens are counted in the file. A new file's first token is the wall clock in milliseconds. So tokens rise even if
+ * a reboot has emptied the directory, unless the clock was set back meanwhile.
  *
  * <p>If a lock file can't be used, the {@linkplain #condition() condition} is {@code REFUSED} and says what to do. The
  * key is tried again every second. Other keys are granted as usual.
@@ -95,7 +95,7 @@ public final class LocalLocks implements Locks {
     private final LocalMessages messages;
     private final NoteBoard noteBoard = new NoteBoard(this::keep, this::tellNotes);
 
-    /** Held by the thread that does this service's work: its own thread, or the one that closes it. */
+    /** Held by whichever thread does this service's work: the service's own thread, or the thread that closes the service. */
     private final ReentrantLock work = new ReentrantLock();
 
     // Guarded by work.
@@ -200,8 +200,8 @@ public final class LocalLocks implements Locks {
         }
 
         /**
-         * Warns of discarded copies, but does not apply them. Otherwise an upgraded program would lock elsewhere than
-         * its older version.
+         * Warns of discarded copies, but does not apply them. Otherwise an upgraded program would use different lock
+         * files than its older version, and the two would not exclude each other.
          */
         private void warnOfDiscardedCopies(Path real) {
             Set<String> setLater = new HashSet<>();
@@ -477,7 +477,7 @@ public final class LocalLocks implements Locks {
         return this;
     }
 
-    /** Ends the holds whose files are gone. Keeps the system from deleting the other files. */
+    /** Ends the holds whose files are gone. Touches the other files, so that the system does not delete them as old. */
     private void watch() {
         boolean touch = time.nanos() - touchedAt > TOUCH_AFTER_NANOS;
         if (touch) {
@@ -521,7 +521,7 @@ public final class LocalLocks implements Locks {
             file.join(next);
         }
 
-        /** Whether the claimant is told of this hold. A later withdrawal does not change that. */
+        /** Whether the claimant must be notified of this hold. A later withdrawal does not cancel the notification. */
         synchronized boolean grants(LocalHold hold) {
             return !withdrawn && place == hold;
         }

@@ -35,15 +35,15 @@ public interface Locks extends AutoCloseable {
     Condition condition();
 
     /**
-     * Tells {@code listener} each change of {@link #condition()}, on the service's thread; the listener returns at once.
+     * Calls {@code listener} for each change of {@link #condition()}, on the service's thread. The listener must return at once.
      *
      * @return the subscription; close it to stop listening
      */
     Subscription listen(Consumer<Condition> listener);
 
     /**
-     * Tells {@code listener} each check that is confirmed, on the service's thread; the listener returns at once. The
-     * default tells nothing, which suits a service whose holds can't be lost.
+     * Calls {@code listener} for each confirmed check, on the service's thread. The listener must return at once. The
+     * default never calls it, which suits a service whose holds can't be lost.
      *
      * @return the subscription; close it to stop listening
      */
@@ -67,12 +67,12 @@ public interface Locks extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Lists who holds and who wants each key. Empty if this service can't, as by this default. */
+    /** Lists the holder and the standbys of each key. Empty by default, for a service that can't list its keys. */
     default Optional<KeyDirectory> keyDirectory() {
         return Optional.empty();
     }
 
-    /** The node that claims here. */
+    /** The node on whose behalf these locks claim keys. */
     Node node();
 
     /** The clocks of this service. */

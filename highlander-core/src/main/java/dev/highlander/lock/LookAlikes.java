@@ -12,8 +12,8 @@ import java.util.function.Function;
  * Makes keys that only look alike exclude each other. Authors of lock services use it.
  *
  * <p>Keys look alike if they have one {@linkplain Key#normal() normal form}. A key that differs from its normal form
- * takes two locks. The first is for the normal form. The second is for the text as written, and older versions know
- * only this one. All other keys take one lock.
+ * takes two locks. The first is for the normal form. The second is for the text as written, and older versions take
+ * only this lock. All other keys take one lock.
  */
 public final class LookAlikes {
     private final Set<DoubleClaim> claims = ConcurrentHashMap.newKeySet();
@@ -55,8 +55,8 @@ public final class LookAlikes {
     }
 
     /**
-     * Refuses a name that all nodes must share if it only looks like another name. Nodes with the two names would not exclude
-     * each other.
+     * Refuses a name that differs from its normal form. Use this for names that all nodes must share: nodes with look-alike names
+     * would not exclude each other.
      *
      * @param what the kind of name, such as {@code namespace}
      */
@@ -69,7 +69,10 @@ public final class LookAlikes {
         }
     }
 
-    /** Withdraws all keys that take two locks. Call this once the service refuses claims, and before it looks for stuck holds. */
+    /**
+     * Withdraws the claims of all keys that take two locks. Call this once the service refuses claims, and before it
+     * looks for stuck holds.
+     */
     public void close() {
         claims.forEach(DoubleClaim::withdraw);
     }

@@ -8,12 +8,12 @@ import java.util.function.Consumer;
  * <p>Texts are hints. A text may get lost, so a sender that needs an answer has to ask again. No lock depends on them.
  */
 public interface Messages {
-    /** The most characters of a text. */
+    /** The maximum length of a text, in characters. */
     int MAX_LENGTH = 4000;
 
     /**
      * Sends {@code text} to all nodes of the namespace, this one included. Returns at once, from any thread. Texts of one node
-     * arrive in their order. While the lock service can't be reached, and once it is closed, they are lost.
+     * arrive in their order. While the lock service can't be reached, and once it is closed, texts are lost.
      *
      * @param text printable ASCII characters, at most {@value #MAX_LENGTH}
      * @throws IllegalArgumentException if the text breaks these rules
@@ -21,8 +21,8 @@ public interface Messages {
     void send(String text);
 
     /**
-     * Tells {@code listener} each text that arrives, on the service's thread and never within {@link #send}. The listener
-     * returns at once.
+     * Calls {@code listener} with each text that arrives, on the service's thread and never within {@link #send}. The listener
+     * must return at once.
      *
      * @return the subscription; close it to stop listening
      */

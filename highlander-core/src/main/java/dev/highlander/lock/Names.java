@@ -53,8 +53,8 @@ final class Names {
     }
 
     /**
-     * Gives texts that look the same one form. Drops invisible characters and blanks at the ends, makes every run of other
-     * blanks one space, and composes accents (NFC).
+     * Maps texts that look the same to one normal form. Drops invisible characters and blanks at the ends, makes every
+     * run of other blanks one space, and composes accents (NFC).
      */
     static String normal(String text) {
         if (isVisibleAscii(text)) {
@@ -64,7 +64,7 @@ final class Names {
         return Normalizer.normalize(seen, Normalizer.Form.NFC);
     }
 
-    /** Saves nearly all programs the time that it takes to load regular expressions and Unicode's tables. */
+    /** A fast path that spares nearly all programs from loading regular expressions and Unicode tables. */
     private static boolean isVisibleAscii(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) <= ' ' || text.charAt(i) > '~') {

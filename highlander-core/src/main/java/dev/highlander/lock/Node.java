@@ -33,7 +33,7 @@ public record Node(String name, UUID run) {
         return named(machine() + pid());
     }
 
-    /** The name that this process keeps after a restart: its own, or that of its machine if it was given none. */
+    /** The name that this process keeps after a restart: its given name, or the machine's name if it was given none. */
     public String lastingName() {
         return name.equals(machine() + pid()) ? machine() : name;
     }

@@ -18,10 +18,11 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claims and holds of one node, for a service whose protocol knows both by numbers. Claimants are usually told on a
- * thread of their own, so that a slow one delays nobody else.
+ * The claims and holds of one node, for a service whose protocol identifies both by numbers. Claimants are usually
+ * notified on a separate thread, so that a slow claimant does not delay the service.
  *
- * <p>{@link #claim} and {@link #close} may be called from any thread. Everything else belongs to the thread that works.
+ * <p>{@link #claim} and {@link #close} may be called from any thread. Call all other methods on the service's worker
+ * thread.
  */
 public final class Claimants {
     private final Executor work;
@@ -29,23 +30,23 @@ public final class Claimants {
     private final LongConsumer withdrawn;
     private final ObjLongConsumer<String> released;
     private final AtomicLong lastClaim = new AtomicLong();
-    // Used by the thread that works.
+    // Used only by the worker thread.
     private final Map<Long, Queued> claims = new HashMap<>();
     private final Map<Long, Granted> holds = new LinkedHashMap<>();
 
     /**
-     * Nobody claims anything yet.
+     * Creates an instance without claims.
      *
-     * @param work the thread that works
-     * @param telling the thread on which claimants are told
-     * @param withdrawn gets the number of each claim that is withdrawn, on the thread that works
-     * @param released gets the number of each hold that is released, on the thread that works
+     * @param work the service's worker thread
+     * @param telling the thread on which claimants are notified
+     * @param withdrawn gets the number of each claim that is withdrawn, on the worker thread
+     * @param released gets the number of each hold that is released, on the worker thread
      */
     public Claimants(Agenda work, Agenda telling, LongConsumer withdrawn, LongConsumer released) {
         this(work::execute, telling::execute, withdrawn, (ending, hold) -> released.accept(hold));
     }
 
-    /** Takes any executors that keep the order of their work. {@code released} also gets the words for how the term ended. */
+    /** Accepts any executors that run their work in order. {@code released} also gets a few words on how the term ended. */
     public Claimants(Executor work, Executor telling, LongConsumer withdrawn, ObjLongConsumer<String> released) {
         this.work = work;
         this.telling = telling;
@@ -113,7 +114,7 @@ public final class Claimants {
         }
     }
 
-    /** Adds a claim. {@code claimed} gets its number, on the thread that works. */
+    /** Adds a claim. {@code claimed} gets its number, on the worker thread. */
     public Claim claim(Key key, Claimant claimant, LongConsumer claimed) {
         Queued claim = new Queued(key, claimant);
         work.execute(() -> {
@@ -145,7 +146,7 @@ public final class Claimants {
      * Tells the claimant that it has the key, but has to wait for {@link #startable}. This is for a service whose settle
      * follows the grant. Releases the hold instead if the claim is withdrawn.
      *
-     * @return the hold, or null if the thread that works has seen the withdrawal already
+     * @return the hold, or null if the worker thread has already seen the withdrawal
      */
     public @Nullable Hold settling(long claim, long hold, Trust trust, long startNotBefore) {
         Granted granted = add(claim, hold, trust, startNotBefore);
@@ -192,16 +193,16 @@ public final class Claimants {
     }
 
     /**
-     * Withdraws all claims, and then runs {@code closing} on the thread that works.
+     * Withdraws all claims, and then runs {@code closing} on the worker thread.
      *
-     * @param unreleased gets the keys that claimants still hold after they were told
+     * @param unreleased gets the keys that claimants still hold once all pending notifications are delivered
      */
     public void close(Runnable closing, Consumer<List<Key>> unreleased) {
         work.execute(() -> {
             claims.values().forEach(claim -> claim.isWithdrawn = true);
             claims.clear();
             closing.run();
-            // Claimants that hear of it release their holds at once. Those releases come first.
+            // Notified claimants release their holds at once. Let those releases run first.
             telling.execute(() -> work.execute(() ->
                     unreleased.accept(holds.values().stream().map(Hold::key).toList())));
         });

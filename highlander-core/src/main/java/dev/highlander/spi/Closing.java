@@ -20,7 +20,7 @@ public final class Closing {
     private Closing() {}
 
     /**
-     * Waits until the service has ended, for at most a lease: other nodes then treat this one as gone anyway. Keeps
+     * Waits until the service has ended, for at most a lease: other nodes then treat this node as gone anyway. Keeps
      * waiting after an interrupt, and restores the flag.
      *
      * @param finished completes when the service has ended

@@ -167,7 +167,7 @@ public class Explanation {
                         "No pause that the machine's own clocks do not see.", COMMAND_DIES);
     }
 
-    /** Says why another node might not start within {@code limit}, and what to change. Empty if one does. */
+    /** Says why another node might not take over within {@code limit}, and what to change. Empty if the limit is always met. */
     public Optional<String> tooSlowFor(Duration limit) {
         Optional<Duration> silent = guarantee.bounds().takeoverAfter(Mishap.HANG);
         if (silent.isEmpty()) {

@@ -17,14 +17,14 @@ import java.util.Optional;
  * One namespace of the lock service at one URL. This object holds no resources. Its {@code toString()} names the service for
  * people, without secrets: "Postgres at db.example", for example.
  *
- * <p>It serves nodes by {@link #open}, and <em>visitors</em> by {@link #keyDirectory}, {@link #notes} and {@link #visit}. A visitor is
- * a program that claims nothing, such as {@code highlander status}. By default, a visitor connects as a node with the
- * default lease for a moment, so override these methods if a node leaves traces or must have the lease of the others. A visitor's
- * calls block, and throw {@link LocksUnavailableException} if the lock service can't be asked.
+ * <p>This object serves nodes by {@link #open}, and <em>visitors</em> by {@link #keyDirectory}, {@link #notes} and
+ * {@link #visit}. A visitor is a program that claims nothing, such as {@code highlander status}. By default, a visitor connects
+ * as a node with the default lease for a moment. Override these methods if connecting a node leaves traces, or if all nodes must
+ * have the same lease. A visitor's calls block, and throw {@link LocksUnavailableException} if the lock service can't be asked.
  */
 public interface LockService {
     /**
-     * Connects a node. Returns at once, whether the lock service can be reached or not.
+     * Connects a node. Returns at once, even if the lock service is unreachable.
      *
      * @throws IllegalArgumentException if the settings contradict each other or the lease
      */

@@ -6,7 +6,8 @@ import dev.highlander.time.Time;
  * The moment before a request is sent. A lock that the request confirms is certain for a lease from this moment.
  *
  * @param at {@link Time#nanos()}
- * @param leap {@link Time#leap()}, read before {@code at}: a sleep between the two then shortens the lease instead of being missed
+ * @param leap {@link Time#leap()}, read before {@code at}: a suspend between the two readings then shortens the lease instead of
+ *     being missed
  */
 public record Sent(long at, long leap) {
     /** The present moment. Call this before any part of the request is sent. */

@@ -8,10 +8,11 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A granted key: the hold that its claimant sees, and the way to tell that claimant. It has a token once it is startable, and is
- * given back once.
+ * A granted key: the hold that its claimant sees, and the methods that notify that claimant. The hold has a token once it is
+ * startable, and is given back once.
  *
- * <p>The service calls the methods that tell on one thread. A claimant that throws is logged, and does not affect the others.
+ * <p>The service must call all {@code tell} methods on one thread. An exception from a claimant is logged, and does not affect
+ * other claimants.
  */
 public abstract class ServiceHold implements Hold {
     private static final System.Logger LOG = System.getLogger("dev.highlander.lock");
@@ -22,7 +23,7 @@ public abstract class ServiceHold implements Hold {
     private final AtomicBoolean released = new AtomicBoolean();
     private volatile long token = UNKNOWN;
 
-    /** A hold that nobody has been told of. */
+    /** Creates a hold whose claimant has not been notified yet. */
     protected ServiceHold(Key key, Claimant claimant) {
         this.key = key;
         this.claimant = claimant;

@@ -15,7 +15,7 @@ public final class Trust {
         this(new Sent(from.at(), from.leap()), null, lease.nanos(), time);
     }
 
-    /** Creates a trust that counts for nothing until it is extended. */
+    /** Creates a trust that counts as expired until it is extended. */
     public Trust(Lease lease, Time time) {
         this(null, null, lease.nanos(), time);
     }
@@ -27,7 +27,7 @@ public final class Trust {
         this.time = time;
     }
 
-    /** Returns a trust for one hold. It lasts for a lease from {@code grant}, or as long as this one if that is longer. */
+    /** Returns a trust for one hold. It lasts for a lease from {@code grant}, or as long as this trust, whichever ends later. */
     public Trust orFrom(Sent grant) {
         return new Trust(grant, this, leaseNanos, time);
     }
@@ -41,7 +41,7 @@ public final class Trust {
     }
 
     public long deadBy() {
-        Sent sent = from; // read before the leap, so that a sleep between the two shortens the lease
+        Sent sent = from; // read before the leap, so that a suspend between the two shortens the lease
         long own = sent == null ? Long.MIN_VALUE : sent.deadBy(leaseNanos, time.leap());
         return shared == null ? own : Math.max(own, shared.deadBy());
     }

@@ -2,7 +2,7 @@ package dev.highlander.supervisor;
 
 /**
  * Says when a supervisor shuts itself down because of its significant children. A child counts when it has ended by
- * itself and is not restarted. One that a call has terminated does not count.
+ * itself and is not restarted. A child that a caller has terminated does not count.
  */
 public enum AutomaticShutdown {
     /** The supervisor never shuts itself down, so no child may be significant. */

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Child {
     /**
-     * Completes when nothing of the child runs any more. An exception counts as the cause of its death.
-     * {@link java.util.concurrent.CancellationException} and {@link java.util.concurrent.TimeoutException} do not
-     * count: they only show that somebody stopped waiting.
+     * Completes when nothing of the child runs any more. An exceptional completion counts as the cause of the child's
+     * death. {@link java.util.concurrent.CancellationException} and {@link java.util.concurrent.TimeoutException} do
+     * not count: they only show that a caller stopped waiting.
      */
     CompletionStage<Exit> ended();
 
@@ -29,7 +29,7 @@ public interface Child {
 
     /**
      * Completes normally when the child was asked to end, and only its own stuck children are left. The child ends when
-     * they do.
+     * they have ended.
      */
     default CompletionStage<?> stuck() {
         return new CompletableFuture<>();
@@ -56,7 +56,7 @@ public interface Child {
         return Optional.empty();
     }
 
-    /** Whether {@code thread} is the child's own, so that it must not wait for the child to end. */
+    /** Whether {@code thread} belongs to the child. Such a thread must not wait for the child to end. */
     default boolean owns(Thread thread) {
         return false;
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChildRun {
     private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
 
-    /** How long a child that ends by itself may take before that is logged, and how long its kill may take. */
+    /** How long a child may take to end by itself before a warning is logged. Also how long its kill may take. */
     private static final long PATIENCE_NANOS = 1_000_000_000L;
 
     /** Gets the events of a run, on any thread. Every method must return at once. */
@@ -34,10 +34,10 @@ public final class ChildRun {
         /** The child has come up. */
         void started();
 
-        /** Nothing of the child runs: it has ended, or was not started. Nothing else is told after this. */
+        /** Nothing of the child runs: it has ended, or was not started. No further event follows. */
         void ended(Exit exit);
 
-        /** The child has found that something of its own ignores its kill. This may come long before a stop, and comes once. */
+        /** Something that the child has started ignores its kill. Called only once, possibly long before a stop. */
         void stuck();
 
         /**
@@ -199,7 +199,7 @@ public final class ChildRun {
         }
         listen(started);
         if (meanwhile != null) {
-            Thread.interrupted(); // the interrupt was meant for the start, which is over
+            Thread.interrupted(); // the interrupt was meant for the start, which has returned
             meanwhile.accept(started);
         }
     }
@@ -295,8 +295,8 @@ public final class ChildRun {
     }
 
     /**
-     * Handles a start that has called {@link System#exit}. It never returns, so only the children that it has started
-     * are left to end.
+     * Handles a start that has called {@link System#exit}. That start never returns, so only the children that it has
+     * started still have to end.
      */
     private void exits(Thread thread) {
         List<Child> left;
@@ -387,11 +387,11 @@ public final class ChildRun {
         return child != null ? List.of(child) : List.copyOf(announced);
     }
 
-    /** Whether {@code thread} is the child's own, so that it must not wait for the child to end. */
+    /** Whether {@code thread} belongs to the child. Such a thread must not wait for the child to end. */
     public boolean owns(Thread thread) {
         try {
             boolean owns = isStarting(thread);
-            for (Child one : present()) { // without a lambda, which would be linked during a handover
+            for (Child one : present()) { // no lambda: linking it would delay a handover
                 owns = owns || one.owns(thread);
             }
             return owns;

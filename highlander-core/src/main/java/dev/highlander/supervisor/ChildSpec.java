@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChildSpec {
     private final Settings settings;
 
-    /** All settings. Only {@link #with} writes to them, before others see them. */
+    /** All settings. Only {@link #with} writes to them, before other threads see them. */
     private static final class Settings implements Cloneable {
         final String id;
         final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -167,7 +167,7 @@ public final class ChildSpec {
      * process does not count if it lasts more than half of {@code atMost}.
      *
      * @throws IllegalArgumentException if {@code atMost} is not 100 ms to a day, or if the child is not handed a term.
-     *     {@code Highlander.task}, {@code child} and {@code tree} make children that are handed one
+     *     {@code Highlander.task}, {@code child} and {@code tree} make children that are handed a term
      */
     @CheckReturnValue
     public ChildSpec expectProgress(Duration atMost) {
@@ -186,8 +186,8 @@ public final class ChildSpec {
 
     /**
      * Returns a copy whose code runs on threads that {@code factory} makes: its start, its stop, its kill, and a task
-     * itself. In a tree, children without a factory of their own use this one too. Supervision has other threads. The
-     * factory must not start the threads itself. So use {@code Thread.ofVirtual().factory()}, and not
+     * itself. In a tree, children without a factory of their own use this factory too. Supervisors do not run on these
+     * threads. The factory must not start the threads itself. So use {@code Thread.ofVirtual().factory()}, and not
      * {@code Thread::startVirtualThread}.
      */
     @CheckReturnValue

@@ -34,11 +34,11 @@ final class ChildState {
     boolean doomed;
     /** The child has not been started since the supervisor began. */
     boolean initial;
-    /** The child is listed only if its first start succeeds. */
+    /** The child was added by a call, and is listed only if its first start succeeds. */
     boolean onTrial;
     /** The child has ended or could not be started, and has not come up since. */
     boolean restarting;
-    /** The earliest time of its next start. */
+    /** The earliest time of the child's next start. */
     long notBefore;
 
     // The backoff needs these.
@@ -57,10 +57,10 @@ final class ChildState {
     @Nullable
     Throwable broken;
 
-    /** The call that waits for its start. */
+    /** The call that waits for the child's start. */
     @Nullable
     Long startCall;
-    /** The calls that wait for its end. */
+    /** The calls that wait for the child's end. */
     final List<Long> stopCalls = new ArrayList<>();
 
     ChildState(Traits traits) {

@@ -3,7 +3,7 @@ package dev.highlander.supervisor;
 /**
  * The earlier name of {@link KillIgnoredException}.
  *
- * @deprecated Catch {@link KillIgnoredException}. This name is too close to that of {@code StuckChildException}, which tells of a
+ * @deprecated Catch {@link KillIgnoredException}. This name is too close to that of {@code StuckChildException}, which reports a
  *     key that can't be released.
  */
 @Deprecated

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An operating-system command as a recipe for children. Immutable.
  *
- * <p>A stop notes the command's descendants. The child has ended when they and the command are gone. This has two limits: a stop
- * misses a process that left the tree earlier, and the command keeps running if this JVM is killed. The {@code highlander}
+ * <p>A stop records the command's descendants. The child has ended when they and the command are gone. This has two limits: a
+ * stop misses a process that left the tree earlier, and the command keeps running if this JVM is killed. The {@code highlander}
  * command line handles both cases.
  */
 public final class Command implements Start {
@@ -41,8 +41,8 @@ public final class Command implements Start {
     }
 
     /**
-     * Makes a command from a program and its arguments, which no shell reads. It shares the standard streams of this
-     * process.
+     * Makes a command from a program and its arguments, without a shell. The command shares the standard streams of
+     * this process.
      */
     public static Command of(String... words) {
         if (words.length == 0 || words[0].isEmpty()) {

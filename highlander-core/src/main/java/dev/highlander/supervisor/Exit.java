@@ -44,8 +44,8 @@ public record Exit(Kind kind, Optional<Throwable> cause, OptionalInt status) {
     }
 
     /**
-     * The exit that a completion of {@link Child#ended} shows; empty if it proves no end. A cancelled or timed-out
-     * stage only shows that somebody stopped waiting.
+     * Converts a completion of {@link Child#ended} to an exit. Empty for a cancelled or timed-out stage, which shows
+     * only that a caller stopped waiting, not that the child has ended.
      */
     public static Optional<Exit> of(@Nullable Exit exit, @Nullable Throwable exception) {
         Throwable cause = exception instanceof CompletionException && exception.getCause() != null

@@ -3,7 +3,7 @@ package dev.highlander.supervisor;
 import java.util.List;
 
 /** Children of a supervisor ignored their kill, and may still run. */
-@SuppressWarnings("deprecation") // Its supertype is the name that programs may still catch it by.
+@SuppressWarnings("deprecation") // Programs may still catch this exception by its supertype.
 public final class KillIgnoredException extends ChildStuckException {
     private static final long serialVersionUID = 1;
 

@@ -55,7 +55,7 @@ final class OpenSupervisor implements Supervisor {
         runner.awaitOver();
     }
 
-    /** Waits for an answer. A refusal is thrown with the caller's stack, since the mistake is there. */
+    /** Waits for an answer. A refusal is thrown with the caller's stack trace, because the caller made the mistake. */
     private static void await(CompletableFuture<Void> answer) throws InterruptedException {
         try {
             answer.get();

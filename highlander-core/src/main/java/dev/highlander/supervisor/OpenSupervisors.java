@@ -12,7 +12,7 @@ import java.util.Set;
 final class OpenSupervisors {
     private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
     private static final Set<SupervisorRunner> OPEN = new LinkedHashSet<>();
-    /** Registered only while a supervisor is open. Otherwise an undeployed application would never be garbage. */
+    /** Registered only while a supervisor is open. Otherwise an undeployed application could never be garbage collected. */
     private static final Thread HOOK = Daemons.shared("highlander-supervisors-shutdown", OpenSupervisors::closeAll);
 
     private OpenSupervisors() {}

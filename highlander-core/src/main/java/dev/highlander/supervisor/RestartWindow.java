@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Counts the restarts within a window, and says when they are too many. As in OTP, a restart at the window's edge is in
- * it. For use by one thread.
+ * Counts the restarts within a time window, and says when there are too many. As in OTP, a restart exactly at the
+ * window's edge counts. Not thread-safe.
  */
 public final class RestartWindow {
     private final int most;

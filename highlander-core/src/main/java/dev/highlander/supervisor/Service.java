@@ -13,9 +13,9 @@ public interface Service<S> {
     S start() throws Exception;
 
     /**
-     * Stops the service. May block, and is interrupted when its grace is over. When this returns or throws, nothing of
-     * the service may run any more, because another node may start it then. An exception after the interrupt means the
-     * opposite: the child counts as stuck.
+     * Stops the service. May block, and is interrupted when the grace runs out. When this method returns or throws,
+     * nothing of the service may run any more, because another node may then start it. If the method throws after the
+     * interrupt, however, the child counts as stuck.
      */
     void stop(S started, StopReason why) throws Exception;
 

@@ -19,19 +19,19 @@ public interface Start {
         return start();
     }
 
-    /** Whether its children are handed the term of a singleton, through which they can report progress. */
+    /** Whether this recipe's children are handed the term of a singleton, through which they can report progress. */
     default boolean isHandedTerm() {
         return false;
     }
 
-    /** Whether its children end with this process. Threads do, and processes that they start do not. */
+    /** Whether this recipe's children end with this process. Threads do; processes that they start do not. */
     default boolean diesWithProcess() {
         return false;
     }
 
     /**
-     * Whether a start returns at once, because it only starts a thread of the child. The thread that decides then calls
-     * it directly. Otherwise each start gets a thread of its own.
+     * Whether a start returns at once, because it only starts a thread of the child. If so, the caller runs the start
+     * directly. Otherwise each start gets a thread of its own.
      */
     default boolean isPrompt() {
         return false;

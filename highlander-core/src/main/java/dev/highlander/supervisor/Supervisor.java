@@ -20,7 +20,7 @@ public interface Supervisor extends AutoCloseable {
         return SupervisorSpec.of(Strategy.ONE_FOR_ALL, children);
     }
 
-    /** Stops the children after the one that ended, and starts it and them again. */
+    /** Stops the children that come after the ended child, then restarts the ended child and those children. */
     static SupervisorSpec restForOne(ChildSpec... children) {
         return SupervisorSpec.of(Strategy.REST_FOR_ONE, children);
     }

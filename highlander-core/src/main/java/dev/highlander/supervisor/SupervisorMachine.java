@@ -14,15 +14,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides for one supervisor. Events and the time go in, actions come out. There are no threads, no I/O and no clock.
  *
- * <p>Events only mark children: as <em>doomed</em>, to be stopped, or as <em>wanted</em>, to be started. {@link #advance} then takes
- * the next step. It stops the last doomed child. When none is left, it starts the first wanted child. It handles one child at a time.
- * So children start in order and stop in reverse for every strategy, and a stop from above is never blocked.
+ * <p>Events only mark children: as <em>doomed</em>, to be stopped, or as <em>wanted</em>, to be started. {@link #advance} then
+ * takes the next step. It stops the last doomed child. When none is left, it starts the first wanted child. It handles one child
+ * at a time. So children start in order and stop in reverse for every strategy, and a request to stop the supervisor is never
+ * blocked.
  *
- * <p>A child that ignores its kill is stuck. The others are stopped all the same. Until the stuck child has ended, it is not started
- * again, and the supervisor does not end: no copy is better than two.
+ * <p>A child that ignores its kill is stuck. The other children are still stopped. Until the stuck child has ended, it is not
+ * started again, and the supervisor does not end. Running no copy is better than running two.
  */
 class SupervisorMachine {
-    /** A child is stuck if it still runs this long after its kill, or sooner if there is less time. */
+    /** A child is stuck if it still runs this long after its kill, or sooner if the supervisor's own stop leaves less time. */
     static final long KILL_WAIT_NANOS = 1_000_000_000L;
 
     sealed interface Event {
@@ -316,10 +317,7 @@ class SupervisorMachine {
         };
     }
 
-    /**
-     * The time of the restart. It is not before the restart of the children that this one needs, which may be waiting
-     * too.
-     */
+    /** The time of the restart. It is never earlier than the pending restarts of the siblings that this child depends on. */
     private long notBefore(ChildState cause, long now) {
         long wait = backoff(cause, now);
         long notBefore = wait == 0 ? now : plus(now, wait);
@@ -453,7 +451,10 @@ class SupervisorMachine {
         }
     }
 
-    /** Starts a child now that waits after a failure. Except with one-for-one, the others that wait start too. */
+    /**
+     * Starts a child now, even if it is waiting after a failure. Except with one-for-one, the other waiting children
+     * start too.
+     */
     private void restart(Event.Restart restart, long now) {
         ChildState child = known(restart.call, restart.id);
         if (child == null) {
@@ -519,8 +520,9 @@ class SupervisorMachine {
     }
 
     /**
-     * Kills a child that can't be supervised. It counts as running until it says that it has ended, which may be never.
-     * A call that waits for its start gets an error. During the start of the supervisor, that start fails.
+     * Kills a child that can't be supervised. The child counts as running until it reports its end, which may never
+     * happen. A call that waits for the child's start gets an error. If the supervisor is still starting, its start
+     * fails.
      */
     private void broken(Event.Broken event) {
         ChildState child = children.at(event.slot);
@@ -553,7 +555,7 @@ class SupervisorMachine {
     private void foundStuck(int slot) {
         ChildState child = children.at(slot);
         if (child != null && child.isPresent()) {
-            child.foundStuck = true; // comes once, and may come long before the stop
+            child.foundStuck = true; // reported only once, possibly long before the stop
             if (child.phase == Phase.STOPPING) {
                 stuck(child);
             }
@@ -567,7 +569,10 @@ class SupervisorMachine {
         child.stopCalls.clear();
     }
 
-    /** Stops the last doomed child. With none left, starts the first wanted child. With none left either, comes up or ends. */
+    /**
+     * Stops the last doomed child. If there is none, starts the first wanted child. If there is none either, reports
+     * that the supervisor is up or has ended.
+     */
     private void advance(long now) {
         while (!children.any(child -> child.phase == Phase.STOPPING)) {
             ChildState doomed = nextToStop();
@@ -629,8 +634,8 @@ class SupervisorMachine {
     }
 
     /**
-     * Divides the time that is left by the number of children that are left. So the first one to stop can't use up the
-     * time of the others. The last fifth of a share is for the kill to take effect.
+     * Divides the remaining time among the remaining children, so that the first child to stop can't use up the others'
+     * time. The last fifth of a share is for the kill to take effect.
      */
     private void giveShare(ChildState child, long now) {
         long share = killBy == NEVER ? NEVER : share(Math.max(0, killBy - now));
@@ -686,7 +691,7 @@ class SupervisorMachine {
         return child;
     }
 
-    /** Changes the state of a child. Nothing else does. */
+    /** The only method that changes a child's phase. */
     private void become(ChildState child, Phase next) {
         assert next != Phase.STARTING || child.phase == Phase.ABSENT : "two of " + child;
         assert next != Phase.ABSENT || mode != Mode.OVER : "over, yet there was " + child;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All actions are carried out on one agenda, and return at once. Code that may block, such as a child's, has a
  * thread of its own.
  *
- * <p>In a tree, the supervisor above sees this as a {@link Child}.
+ * <p>In a tree, the parent supervisor sees this runner as a {@link Child}.
  */
 final class SupervisorRunner implements Child {
     private final SupervisorSpec spec;
@@ -91,7 +91,7 @@ final class SupervisorRunner implements Child {
         return call(number -> new Event.Restart(number, id));
     }
 
-    /** Refuses a caller that is being started. Children start one after the other, so it would wait for itself. */
+    /** Refuses a call from a child that is being started. Children start one at a time, so the caller would wait for itself. */
     private void refuseWhoIsBeingStarted() {
         if (isStartedBy(Thread.currentThread())) {
             throw new IllegalStateException("Supervisor " + spec.name()
@@ -200,7 +200,7 @@ final class SupervisorRunner implements Child {
      */
     void awaitOver() {
         boolean interrupted = false;
-        // Check again after an interrupt: the caller may be a child that has just begun and was not known before.
+        // Check again after an interrupt: the caller may be a new child whose thread was not registered yet.
         while (!over.isDone() && !stuck.isDone() && !owns(Thread.currentThread())) {
             try {
                 CompletableFuture.anyOf(over, stuck).get();

@@ -25,7 +25,7 @@ public final class SupervisorSpec {
 
     private final Settings settings;
 
-    /** All settings. Only {@link #with} writes to them, before others see them. */
+    /** All settings. Only {@link #with} writes to them, before other threads see them. */
     private static final class Settings implements Cloneable {
         final Strategy strategy;
         final List<ChildSpec> children;
@@ -129,7 +129,7 @@ public final class SupervisorSpec {
         return with(changed -> changed.name = what);
     }
 
-    /** Sets another clock than the system's. A tree within a tree uses the clock of the outermost one. */
+    /** Replaces the system clock. A nested tree uses the clock of the outermost tree. */
     @CheckReturnValue
     public SupervisorSpec time(Time clock) {
         Objects.requireNonNull(clock, "clock");
@@ -157,8 +157,8 @@ public final class SupervisorSpec {
      * Starts the children in order, and returns when all have been started.
      *
      * @throws StartFailedException if a child could not be started; the earlier children have been stopped, in reverse
-     * @throws InterruptedException if the thread was interrupted; all have been stopped then
-     * @throws KillIgnoredException if either happened, and a child has ignored its kill
+     * @throws InterruptedException if the thread was interrupted; all children have been stopped
+     * @throws KillIgnoredException if the start failed or was interrupted, and a child has ignored its kill
      * @throws IllegalArgumentException if a child is significant and this supervisor never shuts itself down
      */
     public Supervisor start() throws InterruptedException {

@@ -2,7 +2,7 @@ package dev.highlander.supervisor;
 
 import dev.highlander.time.Time;
 
-/** A recipe for supervisors: each comes up by itself, and can be stopped meanwhile. */
+/** A recipe for supervisors. The start returns before the supervisor is up, so the supervisor can be stopped while it starts. */
 record TreeStart(SupervisorSpec tree) implements Start {
     @Override
     public Child start() {

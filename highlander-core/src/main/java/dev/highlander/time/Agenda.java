@@ -1,7 +1,7 @@
 package dev.highlander.time;
 
 /**
- * A thread that does work and timers, one at a time.
+ * A thread that runs queued work and timers, one at a time.
  *
  * <p>Work must return at once: no I/O, no locks that others hold while they block, no foreign code. Work given from one
  * thread is done in the order given. A timer never runs early. Work that throws is reported to the thread's uncaught

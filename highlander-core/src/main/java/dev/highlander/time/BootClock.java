@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Distinguishes a step of the wall clock from a suspend. The boot clock goes on while the machine is suspended, and
- * nobody can set it. Without a boot clock, every leap counts as a suspend.
+ * Distinguishes a step of the wall clock from a suspend. The boot clock keeps running while the machine is suspended,
+ * and can't be set. Without a boot clock, every leap counts as a suspend.
  */
 final class BootClock {
     private static final String UPTIME = "/proc/uptime";
@@ -26,7 +26,7 @@ final class BootClock {
     private long explained;
     private long steps;
 
-    /** Both clocks give nanoseconds. Make this before the first leap can be seen. */
+    /** Both clocks return nanoseconds. Create this object before the first leap can be observed. */
     BootClock(LongSupplier monotonic, Supplier<OptionalLong> boot) {
         this.monotonic = monotonic;
         this.boot = boot;
@@ -62,8 +62,8 @@ final class BootClock {
     }
 
     /**
-     * Whether the kernel serves the uptime file. LXC mounts its own, which is coarser and can block a read, and so
-     * delay a stop.
+     * Whether the kernel serves the uptime file. LXC mounts its own file, which is coarser. Reading that file can
+     * block, and so delay a stop.
      */
     private static boolean isServedByKernel() {
         try {

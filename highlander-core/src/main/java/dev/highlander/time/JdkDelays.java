@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Starts the JDK's thread that delays futures, so that no later use starts it.
  *
- * <p>That thread lives as long as the JVM, and {@linkplain Daemons keeps what its maker had}. Highlander may itself be part of an
- * application that is undeployed, so none of its classes may be on the maker's stack. A worker of the common pool therefore makes the
- * thread, when it completes a future.
+ * <p>That thread lives as long as the JVM, and {@linkplain Daemons retains its creator's class loaders}. Highlander may itself be
+ * part of an application that is undeployed, so none of its classes may be on the creator's stack. A worker of the common pool
+ * therefore makes the thread, when it completes a future.
  */
 final class JdkDelays {
     /** The longest wait for the common pool, which may be busy. A leak is better than a start that hangs. */

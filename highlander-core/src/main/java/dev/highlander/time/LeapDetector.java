@@ -3,8 +3,8 @@ package dev.highlander.time;
 /**
  * Adds up how far the wall clock jumps ahead of the monotonic clock from one reading to the next.
  *
- * <p>Differences below {@link #NOISE_NANOS} are the wall clock's grain, scheduling between two readings, or slewing; they are
- * not counted, or they would add up.
+ * <p>Differences below {@link #NOISE_NANOS} come from the wall clock's resolution, from scheduling between two readings, or from
+ * slewing. They are ignored, because they would add up.
  */
 final class LeapDetector {
     static final long NOISE_NANOS = 50_000_000L;

@@ -19,7 +19,7 @@ final class ThreadAgenda implements Agenda, Runnable {
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    /** Linked, because an array that can't grow without memory forgets its content. */
+    /** A linked queue, because an array-based queue loses its content if it runs out of memory while it grows. */
     private final Queue<Runnable> work = new ConcurrentLinkedQueue<>();
     /** A tree, because most timers are cancelled, and a heap would have to search for them. */
     private final TreeSet<Due> timers = new TreeSet<>();
@@ -126,7 +126,7 @@ final class ThreadAgenda implements Agenda, Runnable {
         try {
             thread.getUncaughtExceptionHandler().uncaughtException(thread, broken);
         } catch (Throwable ignored) {
-            // Nobody is left to tell. The JVM also ignores an exception from a thread's handler.
+            // There is nowhere left to report this. The JVM also ignores an exception from a thread's handler.
         }
     }
 
@@ -163,7 +163,7 @@ final class ThreadAgenda implements Agenda, Runnable {
                 long ignored = changed.awaitNanos(nanos);
             }
         } catch (InterruptedException e) {
-            // Only foreign code that interrupts any thread does this. Go on.
+            // Only foreign code interrupts this thread. Ignore the interrupt.
         }
     }
 

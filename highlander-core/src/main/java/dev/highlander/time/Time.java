@@ -3,7 +3,7 @@ package dev.highlander.time;
 import java.time.Instant;
 
 /**
- * The clocks and threads of one process, as an argument.
+ * The clocks and threads of one process, passed as an argument so that tests can replace them.
  *
  * <p>Durations are measured on {@link #nanos()} alone. The wall clock is for people to read, and for detecting a
  * suspend. Most machines stop their monotonic clock while suspended, so {@link #leap()} tells how far the wall clock
@@ -31,8 +31,9 @@ public interface Time {
     long leap();
 
     /**
-     * The part of {@link #leap()} for which the boot clock shows no suspend: the wall clock was set forward. It never falls, and
-     * stays zero without a boot clock. It is no proof that no time has passed, because a paused virtual machine looks the same.
+     * The part of {@link #leap()} for which the boot clock shows no suspend: the wall clock was set forward. It never
+     * falls, and stays zero without a boot clock. A step does not prove that no time has passed, because a paused
+     * virtual machine looks the same.
      */
     default long steps() {
         return 0;

@@ -39,8 +39,8 @@ public final class LocalMessages {
     private long lookedAt;
 
     /**
-     * {@code trouble} is told of lost messages. {@code whenMissed} runs after a freeze, in which other nodes may have
-     * deleted messages that this node has not seen.
+     * {@code trouble} gets each I/O error that may have lost messages. {@code whenMissed} runs after a freeze, during
+     * which other nodes may have deleted messages that this node has not read.
      */
     public LocalMessages(
             MessageFolder folder, Agenda agenda, Time time, Consumer<IOException> trouble, Runnable whenMissed) {

@@ -28,8 +28,8 @@ public final class LockDirectory {
     private LockDirectory() {}
 
     /**
-     * This user's own directory below the one for temporary files, created if it is missing. Others can guess its name
-     * and write in its parent. So a directory that another user may have put there is refused.
+     * Returns this user's own directory below {@code java.io.tmpdir}, and creates it if it is missing. Refuses a
+     * directory that another user may have put there: other users can guess its name and write in its parent.
      */
     public static Path byDefault() {
         Path parent = Path.of(System.getProperty("java.io.tmpdir"));

@@ -39,10 +39,11 @@ import org.jspecify.annotations.Nullable;
  * lists are safe. Each key that was ever looked at costs a file descriptor until the JVM ends, and another one if its
  * file was created here.
  *
- * <p>Terms are written to the slots in turn. If a power failure tears one, the one before it is whole.
+ * <p>Terms are written to the slots in turn. If a power failure leaves one record half written, the previous record is
+ * still intact.
  */
 public final class LockFile {
-    /** The locked byte lies far behind the records, because Windows lets nobody read locked bytes. */
+    /** The locked byte lies far beyond the records, because Windows does not let other processes read locked bytes. */
     private static final long LOCKED_BYTE = 1L << 40;
 
     private static final Map<Path, LockFile> ALL = new ConcurrentHashMap<>();
@@ -61,7 +62,7 @@ public final class LockFile {
 
     /** A claim in the queue. */
     public interface Waiter {
-        /** Tells the waiter to try for the lock. Its turn lasts until it leaves. Returns at once. */
+        /** Asks the waiter to try for the lock. Its turn lasts until it leaves the queue. Must return at once. */
         void turn();
     }
 
@@ -91,7 +92,8 @@ public final class LockFile {
     }
 
     /**
-     * Returns the file of a key. Its name is a readable part and a hash for a text, or the number itself for a number.
+     * Returns the lock file of a key. A text key's file is named by a readable prefix and a hash, a number key's file
+     * by the number.
      */
     public static LockFile of(Path directory, Namespace namespace, Key key) {
         return at(directory.resolve(name(namespace, key)));
@@ -103,7 +105,7 @@ public final class LockFile {
             return String.format(
                     "%s-%016x.lock", readable.substring(0, Math.min(40, readable.length())), named.hash(namespace));
         }
-        return key.toString().replace(':', ',') + ".lock"; // no text's name begins with #
+        return key.toString().replace(':', ',') + ".lock"; // no text key's file name begins with #
     }
 
     public void join(Waiter waiter) {
@@ -117,10 +119,7 @@ public final class LockFile {
         waiter.turn();
     }
 
-    /**
-     * Leaves the queue. If it was the turn of {@code waiter}, the next one gets the turn, and has to lock the file
-     * itself.
-     */
+    /** Leaves the queue. If it was {@code waiter}'s turn, the next waiter gets the turn and must lock the file itself. */
     public void leave(Waiter waiter) {
         Waiter next;
         synchronized (queue) {
@@ -213,7 +212,10 @@ public final class LockFile {
         return Optional.ofNullable(read(open).latest);
     }
 
-    /** Whether the open file still has its name. If not, its lock excludes nobody. */
+    /**
+     * Whether the path still leads to the open file. If the file was deleted or replaced, its lock no longer excludes
+     * other processes.
+     */
     public synchronized boolean isThere() throws IOException {
         try {
             return channel != null && channel.isOpen() && Objects.equals(identity, identity(path));
@@ -223,8 +225,8 @@ public final class LockFile {
     }
 
     /**
-     * Gives a held file a new time, because some systems delete old temporary files. It writes the first byte again.
-     * Setting the time by the file's name would open and close the file, and so lose the lock.
+     * Updates the modification time of a held file by rewriting its first byte, because some systems delete old
+     * temporary files. Setting the time by path would open and close the file, and so release the lock.
      */
     public synchronized void touch() throws IOException {
         FileChannel open = channel;
@@ -242,8 +244,8 @@ public final class LockFile {
             create();
         }
         try {
-            // No other file gets this identity while the file is open. So if it is the same before and after, it
-            // belongs to this file.
+            // No other file can get this identity while the file is open. So an identity that is the same before and
+            // after the opening belongs to the opened file.
             Object before = identity(path);
             FileChannel opened =
                     openForGood(StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
@@ -271,9 +273,9 @@ public final class LockFile {
     }
 
     /**
-     * Opens a channel that nothing closes, even when this class and its loader are garbage. Another loader's copy of
-     * this class may hold a lock on the same file. A delayed future keeps the channel reachable: the JDK owns it, and
-     * it refers to no class of ours.
+     * Opens a channel that is never closed, even after this class and its loader are garbage collected. Closing it
+     * would release a lock that another loader's copy of this class may hold on the same file. A delayed future keeps
+     * the channel reachable: the JDK owns that future, which refers to no Highlander class.
      */
     private FileChannel openForGood(OpenOption... how) throws IOException {
         FileChannel opened = FileChannel.open(path, how);
@@ -347,7 +349,6 @@ public final class LockFile {
                 "Give this user access to it, or use a directory of this user's own."));
     }
 
-    /** An operation on the file. */
     private interface Io<T extends @Nullable Object> {
         T run() throws IOException;
     }
@@ -386,12 +387,15 @@ public final class LockFile {
             return new Slots(b, 0, a == null && !(isBlank(first) && (b != null || isBlank(second))));
         }
 
-        /** A new file begins at the wall clock, so that tokens rise even if a reboot has emptied the directory. */
+        /**
+         * A new file's first token is the wall clock in milliseconds, so that tokens rise even if a reboot has emptied
+         * the directory.
+         */
         long nextToken(Instant now) {
             if (latest == null) {
                 return Math.max(1, now.toEpochMilli());
             }
-            return latest.token() + (torn ? 2 : 1); // the torn slot may have held the term after the latest
+            return latest.token() + (torn ? 2 : 1); // the torn slot may have held the next token
         }
 
         private static boolean isBlank(byte[] bytes) {

@@ -41,7 +41,7 @@ public record LockRecord(long token, Optional<String> namespace, String key, Str
         return new LockRecord(other, namespace, key, node, pid, since);
     }
 
-    /** Whether this is a term of {@code wanted}. A number is the same key in every namespace. */
+    /** Whether this record belongs to the key {@code wanted}. A number is the same key in every namespace. */
     boolean isOf(Namespace ours, Key wanted) {
         return key.equals(wanted.toString())
                 && namespace.equals(wanted instanceof Key.Named ? Optional.of(ours.name()) : Optional.empty());

@@ -59,7 +59,7 @@ public final class MessageFolder {
         }
     }
 
-    /** Whether a text is old, or its sender's clock was ahead. */
+    /** Whether a text's timestamp is too far from now: the text is old, or its sender's clock was ahead. */
     private static boolean isOld(String name, Instant now) {
         try {
             long sent = Long.parseLong(name.substring(0, name.indexOf('-')));

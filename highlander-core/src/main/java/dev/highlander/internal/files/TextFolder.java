@@ -62,7 +62,7 @@ public final class TextFolder {
             return;
         }
         try {
-            Files.createDirectory(folder); // not its parent, which somebody may have moved away
+            Files.createDirectory(folder); // not the parent, which may have been moved away
         } catch (FileAlreadyExistsException e) {
             // An earlier write has created the folder.
         }
@@ -73,7 +73,7 @@ public final class TextFolder {
                 StandardCharsets.US_ASCII,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
-                LinkOption.NOFOLLOW_LINKS); // root may write in a folder of another user
+                LinkOption.NOFOLLOW_LINKS); // root must not follow a link in another user's folder
         share(unfinished);
         try {
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
@@ -112,7 +112,10 @@ public final class TextFolder {
         }
     }
 
-    /** Gives the texts a new time, because some systems delete old temporary files. Never use this for lock files. */
+    /**
+     * Updates the modification time of the texts, because some systems delete old temporary files. Never do this to a
+     * lock file: it would release the lock.
+     */
     public void touch(Instant now) throws IOException {
         for (String name : names()) {
             try {
@@ -123,7 +126,7 @@ public final class TextFolder {
         }
     }
 
-    /** The names of the texts, in their order. */
+    /** The names of the texts, sorted. */
     public List<String> names() throws IOException {
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
@@ -138,7 +141,7 @@ public final class TextFolder {
         return names;
     }
 
-    /** Reads the texts by their names, in the order given. {@code unreadable} is told of files that can't be read. */
+    /** Reads the named texts, in the order given. {@code unreadable} gets each file that can't be read. */
     public Map<String, String> read(Collection<String> names, BiConsumer<Path, IOException> unreadable) {
         Map<String, String> texts = new LinkedHashMap<>();
         for (String name : names) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The standstills that a node has to obey, as far as it has heard. May be read from any thread, and is changed by one. */
+/** The standstills that this node knows of and must obey. Any thread may read them; only one thread changes them. */
 public final class KnownStandstills {
     private final Node node;
     private final Map<String, Standstill> known = new ConcurrentHashMap<>(); // by id

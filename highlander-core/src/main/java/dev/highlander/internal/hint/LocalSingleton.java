@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A singleton of this node, as location, moves, drains and placement see it.
  *
- * <p>They can read its state and make it leave its key to others. No method can make it start a child or keep a key, so a wrong hint
- * never causes a second copy. All methods return at once.
+ * <p>These features can read the singleton's state and make it leave its key to other nodes. No method can make it start a child
+ * or keep a key, so a wrong hint never causes a second copy. All methods return at once.
  */
 public interface LocalSingleton {
     Key key();
@@ -17,7 +17,7 @@ public interface LocalSingleton {
 
     Placement placement();
 
-    /** The location that other nodes are told; null if this node does not have the key. */
+    /** The location to report to other nodes; null if this node does not have the key. */
     @Nullable
     ReportedLocation location();
 

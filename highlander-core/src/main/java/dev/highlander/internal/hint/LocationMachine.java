@@ -16,18 +16,18 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what this node tells others about the keys that it has, and what it believes about the keys that somebody here looks
+ * Decides what this node tells others about the keys that it has, and what it believes about the keys that local locators look
  * for. Events and the time go in, actions come out. There are no threads, no I/O and no clock.
  *
  * <ul>
- *   <li>A node speaks of a key only if somebody has asked for it within {@link #WATCHED_NANOS}.
- *   <li>Each key is asked for every {@link #ASK_NANOS}, and up to half of that later. Anybody's question counts for all nodes,
- *       since all hear the answer.
- *   <li>The next question comes sooner while the child is started or stopped, and when the holder has gone. The next holder may be
- *       new, and not know that somebody looks for the key.
- *   <li>If nobody answers within {@link #ANSWER_NANOS}, the lock service is asked who holds the key.
- *   <li>A node's answer counts for {@link #TRUST_NANOS}. After that, the answer of the lock service counts. Without
- *       one, the location is unknown. So is every location while this node is cut off.
+ *   <li>A node reports on a key only if a node has asked for that key within {@link #WATCHED_NANOS}.
+ *   <li>A node asks for each key every {@link #ASK_NANOS}, plus a random delay of up to half that time. One node's question
+ *       counts for all nodes, because all receive the answer.
+ *   <li>The next question comes sooner while the child is started or stopped, and when the holder has gone. The next holder may
+ *       be new, and not know that a locator looks for the key.
+ *   <li>If no node answers within {@link #ANSWER_NANOS}, the lock service is asked who holds the key.
+ *   <li>A node's answer counts for {@link #TRUST_NANOS}. After that, the answer of the lock service counts. If there is no such
+ *       answer, the location is unknown. All locations are unknown while this node is cut off.
  * </ul>
  *
  * <p>Keys are in their {@linkplain Key#normal() normal form}.
@@ -44,13 +44,13 @@ final class LocationMachine {
 
     /** An event for this machine, from this node or from another one. */
     sealed interface Event {
-        /** Somebody here looks for the key. */
+        /** A local locator looks for the key. */
         record Sought(Key key) implements Event {}
 
-        /** Nobody here looks for the key any more. */
+        /** The last local locator of the key has closed. */
         record Dropped(Key key) implements Event {}
 
-        /** Somebody here doubts the location of the key. */
+        /** A local locator asks to refresh the key's location. */
         record Doubted(Key key) implements Event {}
 
         /** This node has the key, or the details of its location have changed. */
@@ -76,11 +76,11 @@ final class LocationMachine {
 
         record AskService(Key key, long question) implements Action {}
 
-        /** Tells the locators of the key its location. */
+        /** Passes a key's location to its locators. */
         record Found(ReportedLocation where) implements Action {}
     }
 
-    /** A key that somebody here looks for. */
+    /** A key that a local locator looks for. */
     private static final class Search {
         private ReportedLocation where;
         /** The process that reported the location; null if the lock service did. */
@@ -171,7 +171,7 @@ final class LocationMachine {
         return wakeAt;
     }
 
-    /** The location of a key that somebody here looks for, if it is known. */
+    /** The location of a key that a local locator looks for, if it is known. */
     Optional<ReportedLocation> location(Key key) {
         return Optional.ofNullable(searches.get(key))
                 .map(search -> search.where)
@@ -207,8 +207,8 @@ final class LocationMachine {
     }
 
     /**
-     * Returns the search for {@code key}. Null if there is none, and while this node is cut off, so that no answer
-     * counts then.
+     * Returns the search for {@code key}, or null if there is none. Also returns null while this node is cut off, so
+     * that answers are ignored then.
      */
     private @Nullable Search present(Key key) {
         return connected ? searches.get(key) : null;
@@ -264,7 +264,10 @@ final class LocationMachine {
         wakeBy(search.wakeAt());
     }
 
-    /** Returns the time after {@code nanos} plus up to half of it, so that not all nodes ask at once. */
+    /**
+     * Returns {@code now} plus {@code nanos} plus a random delay of up to half of {@code nanos}, so that nodes don't
+     * all ask at once.
+     */
     private long later(long now, long nanos) {
         return plus(now, nanos + (long) (nanos / 2.0 * random.getAsDouble()));
     }

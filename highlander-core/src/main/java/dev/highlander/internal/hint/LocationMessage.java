@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages between nodes about where keys are, in the format of {@link MessageCodec}. */
 public sealed interface LocationMessage {
-    /** The most characters of an address, so that a message with the longest key and node fits in a text. */
+    /** The maximum length of an address, so that a message with the longest key and node name fits in a text. */
     int LONGEST_ADDRESS = 500;
 
     /** Asks who has the key. Its holder answers, and reports each change for a while. */

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link LocationMachine} while anybody looks for a key, here or on another node. Otherwise it only listens, and has neither
- * a thread nor any state.
+ * Runs a {@link LocationMachine} while a locator on any node looks for a key. Otherwise this class only listens for
+ * messages, and has neither a thread nor any state.
  */
 public final class LocationRunner {
     private final Locks locks;
@@ -141,7 +141,7 @@ public final class LocationRunner {
         /** The singleton that has each key. Several singletons of this node may claim one key. */
         private final Map<Key, LocalSingleton> holders = new HashMap<>();
 
-        private @Nullable Agenda telling; // made when somebody here looks for a key
+        private @Nullable Agenda telling; // created for the first local locator
         private Agenda.@Nullable Timer timer;
         private Subscription conditions = () -> {};
 
@@ -163,7 +163,7 @@ public final class LocationRunner {
             });
         }
 
-        /** Reads the present state, so that the latest of several calls is right. */
+        /** Reads the singleton's current state, so that the last of several queued calls reports the right location. */
         void look(LocalSingleton singleton) {
             Key key = singleton.key().normal();
             ReportedLocation where = singleton.location();

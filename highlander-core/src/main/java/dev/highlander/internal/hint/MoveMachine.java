@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>All nodes that claim the key are asked whether they have it or wait for it. The question is repeated every
  *       {@link #ROUND_NANOS}, since messages may get lost.
- *   <li>To step down, the first holder that answers is asked to leave the key to others for {@link #STEP_DOWN_NANOS}. No other one is
- *       asked, or its successor could have to step down as well.
- *   <li>In a move, all other nodes leave the key to the target for {@link #MAKE_WAY_NANOS}, or until it has the key.
- *       They are asked again only while the target says that it waits. So if the target or the asker dies, the others
- *       claim the key again soon.
+ *   <li>To step down, the first holder that answers is asked to leave the key to others for {@link #STEP_DOWN_NANOS}. No later
+ *       holder is asked; otherwise the successor might step down too.
+ *   <li>In a move, all other nodes leave the key to the target for {@link #MAKE_WAY_NANOS}, or until the target has the key. They
+ *       are asked again only while the target says that it waits. So if the target or the asker dies, the others claim the key
+ *       again soon.
  * </ul>
  */
 public final class MoveMachine implements RequestMachine<Handover> {
@@ -138,7 +138,7 @@ public final class MoveMachine implements RequestMachine<Handover> {
         Optional<Contends> wanted =
                 present().filter(each -> each.node().equals(to)).min(Comparator.comparing(Contends::share));
         if (wanted.filter(each -> each.share() == Share.HAS).isPresent()) {
-            leavers.forEach(each -> said.add(new Leave(each, key, 0, asker))); // they claim the key again at once
+            leavers.forEach(each -> said.add(new Leave(each, key, 0, asker))); // let the others claim again
             over(Outcome.DONE, to);
         } else if (wanted.filter(each -> each.share() == Share.WAITS).isPresent()) {
             String id = wanted.get().id();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages between nodes to hand a key over, or to run nothing for now, in the format of {@link MessageCodec}. */
 public sealed interface MoveMessage {
-    /** The relation of a node to a key at the moment, the strongest first. */
+    /** A node's current relation to a key. The constants are ordered from strongest to weakest. */
     enum Share {
         HAS,
         WAITS,
@@ -55,8 +55,8 @@ public sealed interface MoveMessage {
     }
 
     /**
-     * A concerned node's answer to {@link Begin} and {@link End}. {@code busy} tells whether it still has to stop
-     * something.
+     * The answer to {@link Begin} and {@link End} from an affected node. {@code busy} is true while the node still has
+     * a child to stop.
      */
     record Obeys(String id, String about, boolean busy, String node) implements MoveMessage {}
 
@@ -77,7 +77,7 @@ public sealed interface MoveMessage {
         return idOf(standstill.kind(), standstill.name());
     }
 
-    /** Throws if {@code name} should be a key and is not a valid one. */
+    /** Throws if {@code kind} is a key and {@code name} is not a valid key. */
     static void checkName(Kind kind, String name) {
         if (kind != Kind.NODE) {
             Key.parse(name).normal();
@@ -132,7 +132,7 @@ public sealed interface MoveMessage {
         };
     }
 
-    /** The names of these constants are a part of the format. */
+    /** The names of the enum constants are part of the message format, so they must not change. */
     private static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }

@@ -29,7 +29,7 @@ final class OpenLocator implements Locator {
         this.location = ReportedLocation.unknown(key);
     }
 
-    /** Sets the location, and tells the listeners on {@code teller}. Does nothing if the location is unchanged. */
+    /** Sets the location, and notifies the listeners on {@code teller}. Does nothing if the location is unchanged. */
     void become(ReportedLocation next, Executor teller) {
         synchronized (this) {
             if (closed || next.equals(location)) {

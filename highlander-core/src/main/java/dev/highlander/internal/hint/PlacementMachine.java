@@ -25,23 +25,24 @@ import org.jspecify.annotations.Nullable;
  * the time go in, messages and deferrals come out. There are no threads, no I/O and no clock.
  *
  * <ul>
- *   <li>Nodes tell each other how many singletons they have and which keys they want. They repeat that only when it changes or another
- *       node asks.
+ *   <li>Nodes tell each other how many singletons they have and which keys they want. A node repeats this description only when
+ *       it changes or another node asks.
  *   <li>A node that stops a child to give up its key names the <em>next</em> node. It chooses the best rank, and within that rank a node
  *       with the fewest singletons. All other nodes leave the key to the next one for {@link #TURN_NANOS}.
- *   <li>When a node dies, one other node may get all its keys. If that node has to settle, it first asks who is there. Then it passes
- *       keys on to nodes of a better rank, and to nodes with fewer singletons.
+ *   <li>When a node dies, one other node may get all its keys. If that node has to settle, it first asks which nodes are alive.
+ *       Then it passes keys on to nodes of a better rank, and to nodes with fewer singletons.
  *   <li>A node that is asked or named has to answer. Otherwise the others forget it.
  * </ul>
  *
- * <p>Apart from that, all nodes keep claiming all keys. So a wrong or lost message delays a claim by {@link #TURN_NANOS} at most. A node
- * that settles also gives up the key when another one is named, and the next holder settles anew. A running child stays where it is.
+ * <p>Apart from that, all nodes keep claiming all keys. So a wrong or lost message delays a claim by {@link #TURN_NANOS} at most.
+ * A node that settles also gives up the key when another node is named, and the next holder settles anew. A running child stays
+ * where it is.
  */
 public final class PlacementMachine {
     /** How long the others leave a key to the next node. A node that is asked or named has to answer within the same time. */
     public static final long TURN_NANOS = 2_000_000_000L;
 
-    /** How long a node that got the keys of a dead one waits for answers before it passes keys on. */
+    /** How long a node that got a dead node's keys waits for answers before it passes keys on. */
     static final long ANSWER_NANOS = 300_000_000L;
 
     /**
@@ -50,7 +51,10 @@ public final class PlacementMachine {
      */
     static final int MOST_KEYS = 10_000;
 
-    /** How long this node waits after it has named others, before it describes itself. Otherwise releases could wait for long lists. */
+    /**
+     * How long this node waits between naming the next nodes and describing itself. Otherwise long key lists could
+     * delay releases.
+     */
     private static final long PAUSE_NANOS = 100_000_000L;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -73,13 +77,13 @@ public final class PlacementMachine {
     record Part(Key key, Placement where, Stage stage) {}
 
     /**
-     * An order to the runner. The runner sends all messages before it defers any key. Otherwise a key could come free before the other
-     * nodes hear who is next.
+     * An order to the runner. The runner sends all messages before it defers any key. Otherwise a key could come free
+     * before the other nodes learn which node is next.
      */
     sealed interface Action {
         record Say(PlacementMessage what) implements Action {}
 
-        /** Leaves the key to others for {@link #TURN_NANOS}. If not {@code begins}, it ends that time instead. */
+        /** Leaves the key to others for {@link #TURN_NANOS}. If {@code begins} is false, ends that deferral instead. */
         record Defer(Key key, boolean begins) implements Action {}
     }
 
@@ -115,7 +119,7 @@ public final class PlacementMachine {
         }
     }
 
-    /** A key whose next node this node chooses. This node is giving the key up, or has just got it and settles. */
+    /** A key for which this node chooses the next holder. This node is giving the key up, or has just got it and is settling. */
     private static final class Offer {
         private final Stage stage;
         private final long madeAt;
@@ -270,7 +274,10 @@ public final class PlacementMachine {
         chosen.forEach((next, keys) -> inParts(keys).forEach(some -> say(new Next(next.id, some))));
     }
 
-    /** Names the next node. While the child stops, it repeats that, because the others leave the key alone only for a limited time. */
+    /**
+     * Names the next node. Repeats the name while the child stops, because the other nodes defer their claims only for
+     * a limited time.
+     */
     private @Nullable Peer give(Part part, Offer offer, long now) {
         if (now < offer.dueAt) {
             return null;
@@ -287,8 +294,8 @@ public final class PlacementMachine {
     }
 
     /**
-     * Passes on a key that this node has found and that still settles. It tries that once. The next node must have spoken since then, so
-     * it is probably alive.
+     * Tries once to pass on a key that this node has just got and is still settling. The next node must have sent a
+     * message since the grant, so it is probably alive.
      */
     private @Nullable Peer passOn(Part part, Offer offer, long now) {
         if (offer.dueAt == Long.MIN_VALUE) {
@@ -338,7 +345,10 @@ public final class PlacementMachine {
 
     // Messages of this node about itself.
 
-    /** Counts the keys that this node has or is about to get. Without the latter, others would name it for too many keys. */
+    /**
+     * Counts the keys that this node has or was promised. Without the promised keys, other nodes would name it for too
+     * many keys.
+     */
     private int count() {
         Set<Integer> keys = new HashSet<>(promised.keySet());
         open.stream()

@@ -20,7 +20,10 @@ public sealed interface PlacementMessage {
      */
     record Has(String id, String node, int singletons, boolean asks) implements PlacementMessage {}
 
-    /** The node has these keys or waits for them. The {@code first} message replaces its earlier list, and the others add to it. */
+    /**
+     * The node holds or waits for these keys. A message with {@code first} replaces the node's earlier list; later
+     * messages add to it.
+     */
     record Takes(String id, boolean first, List<Integer> keys) implements PlacementMessage {}
 
     /** Names the node that should get {@code keys}, which are about to become free. */

@@ -28,7 +28,10 @@ public final class PlacementRunner {
 
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000L;
     private static final int MANY = 1000;
-    /** With {@link #MANY} singletons, the rest after a look lasts at least this many times as long as the look. */
+    /**
+     * With {@link #MANY} or more singletons, the pause after {@code look()} lasts at least this many times as long as
+     * that call.
+     */
     private static final long REST = 4;
 
     private final Locks locks;
@@ -41,7 +44,10 @@ public final class PlacementRunner {
     private Agenda.@Nullable Timer timer;
     private long lookAt = Long.MAX_VALUE;
     private boolean looksNext;
-    /** A node with thousands of singletons rests after each look, or the looks would delay its children. */
+    /**
+     * The end of the pause after {@code look()}. Without the pause, placing thousands of singletons would delay their
+     * children.
+     */
     private long restsUntil;
 
     /** {@code singletons} returns the singletons that are open now. */
@@ -77,8 +83,8 @@ public final class PlacementRunner {
     }
 
     /**
-     * Looks without a pause, for example because a key is given up. Tasks that are already queued run first, so that one look serves all
-     * their changes.
+     * Runs the machine without the usual delay, for example because a key is being given up. Tasks that are already
+     * queued run first, so that one run covers all their changes.
      */
     public void lookNext() {
         if (locks.time().nanos() < restsUntil) {

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the questions and requests of a {@link Requester}. On request, this node leaves a key to others or obeys a
- * standstill. No request can make it start or keep anything.
+ * standstill. No request can make the node start a child or keep a key.
  */
 public final class RequestHandler {
-    /** A logger of its own, so that the command line can tell people who has asked. */
+    /** A separate logger, so that the command line can show who sent a request. */
     private static final System.Logger LOG = System.getLogger("dev.highlander.requests");
 
     private static final int MOST_REMEMBERED = 100;
@@ -92,7 +92,10 @@ public final class RequestHandler {
         singletons.get().forEach(LocalSingleton::standstillsChanged);
     }
 
-    /** Announces this node's standstills after a reconnect. If one has ended meanwhile, other nodes repeat its end. */
+    /**
+     * Announces this node's standstills after a reconnect. If a standstill has ended meanwhile, other nodes resend the
+     * request that ended it.
+     */
     private void reached(Condition condition) {
         if (condition.isReached()) {
             locks.messages().ifPresent(nodes -> MessageCodec.send(nodes, MoveMessage.write(present())));
@@ -170,7 +173,7 @@ public final class RequestHandler {
         return obeys(request.kind(), request.name());
     }
 
-    /** Returns the latest request about {@code what}, if that request has ended it. */
+    /** Returns the latest request about the standstill {@code what}, if that request ended the standstill. */
     private Optional<MoveMessage> missedEnd(Standstill what) {
         return done.stream()
                 .filter(each -> StandstillMachine.about(each).equals(MoveMessage.idOf(what)))
@@ -202,7 +205,7 @@ public final class RequestHandler {
         singletons.get().stream().findFirst().ifPresent(any -> any.report(() -> LOG.log(Level.INFO, line)));
     }
 
-    /** The share of this node. Of several singletons with one key, the one that has it counts. */
+    /** This node's relation to {@code key}. If several local singletons claim the key, the strongest relation counts. */
     private Optional<Share> share(Key key) {
         return of(key).stream()
                 .map(LocalSingleton::share)

@@ -12,9 +12,9 @@ interface RequestMachine<R> {
     /** Takes the messages that have arrived, and returns the messages to send to all nodes. */
     List<MoveMessage> on(List<MoveMessage> heard, long now);
 
-    /** The time of the next call of {@link #on}, if nothing is heard before. */
+    /** The time of the next call of {@link #on}, unless a message arrives earlier. */
     long wakeAt();
 
-    /** The result, once the request is over. */
+    /** The result, once the request has finished. */
     Optional<R> result();
 }

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 /**
  * Asks nodes a question or sends them a request, and waits for their answers on the calling thread.
  *
- * <p>The caller need not be a node: the command line uses these methods, as {@link Highlander} does. The parameter {@code asker} names the
- * caller in the logs of the nodes. {@link RequestHandler} answers there.
+ * <p>The caller need not be a node: the command line uses these methods, as {@link Highlander} does. The parameter {@code asker}
+ * names the caller in the logs of the nodes. {@link RequestHandler} answers on each node.
  */
 public final class Requester {
     private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -69,14 +69,15 @@ public final class Requester {
         return run(nodes, now -> MoveMachine.stepDown(key.normal(), asker, now, Time.plus(now, patience.toNanos())));
     }
 
-    /** Asks all nodes but {@code to} to leave {@code key} to that node, and waits until it has the key. It must be a standby. */
+    /** Asks all other nodes to leave {@code key} to the standby {@code to}, and waits until {@code to} has the key. */
     public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
             throws InterruptedException {
         return run(nodes, now -> MoveMachine.move(key.normal(), to, asker, now, Time.plus(now, patience.toNanos())));
     }
 
     /**
-     * Drains a node or pauses a key. Stores the standstill in the notes, if there are any, and waits until the nodes that answer run nothing.
+     * Drains a node or pauses a key. Stores the standstill if the lock service keeps notes. Waits until every node that answers
+     * has stopped the affected children.
      *
      * @param answers how long an answer may take
      * @throws IllegalStateException if the lock service is unreachable

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Tells all nodes of a standstill, or of its end, and decides when they have obeyed. Messages and the time go in, messages come out. There
  * are no threads, no I/O and no clock.
  *
- * <p>The request is repeated every {@link MoveMachine#ROUND_NANOS}, since messages may get lost. Nobody knows how many
- * nodes there are. So the machine listens for a while, even if all nodes that have answered run nothing.
+ * <p>The request is repeated every {@link MoveMachine#ROUND_NANOS}, since messages may get lost. The number of nodes is unknown.
+ * So the machine waits for more answers for a while, even if every node that has answered is idle.
  */
 final class StandstillMachine implements RequestMachine<Compliance> {
     private final MoveMessage request;

@@ -22,12 +22,15 @@ import java.util.stream.Stream;
 
 /** Reads the parts of a status, for nodes and for visitors. */
 public final class StatusReader {
-    /** Nobody knows how many nodes will answer, so a question for standstills always takes this long. */
+    /** The number of nodes is unknown, so asking for standstills always takes this long. */
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private StatusReader() {}
 
-    /** Reads the keys. Some drivers report an interrupt as a failure of their server. */
+    /**
+     * Reads the keys. Checks the interrupt flag after a failure, because some drivers report an interrupt as a server
+     * failure.
+     */
     public static List<Entry> keys(KeyDirectory directory) throws InterruptedException {
         throwIfInterrupted();
         try {
@@ -53,7 +56,7 @@ public final class StatusReader {
         try {
             return service.visit((nodes, noNotes, patience) -> Requester.standstills(nodes, PATIENCE));
         } catch (UnsupportedOperationException e) {
-            return List.of(); // No node can have been told of one.
+            return List.of(); // Without messages, no node can have received a standstill.
         } catch (LocksUnavailableException e) {
             if (service.isPeerToPeer()) {
                 return List.of(); // Peers of 0.1.0 list their keys, but take no messages.

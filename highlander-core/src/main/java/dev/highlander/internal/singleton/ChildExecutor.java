@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
  * thread, a new thread runs the rest.
  */
 final class ChildExecutor implements Executor {
-    /** How long one task may block the others. */
+    /** How long one task may block the other tasks. */
     static final long PATIENCE_NANOS = 20_000_000;
 
     private final Time time;

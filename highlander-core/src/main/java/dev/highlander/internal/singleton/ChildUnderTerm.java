@@ -18,7 +18,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A run of a singleton's child: its start is handed the term, and its stop begins with the hooks of the term. */
+/**
+ * One run of a singleton's child. Passes the term to the child's start, and runs the term's stop hooks before stopping
+ * the child.
+ */
 final class ChildUnderTerm implements Start, ChildRun.Listener {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     private static final long LONGEST_HOOK_NANOS = 5_000_000_000L;
@@ -93,8 +96,9 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     }
 
     /**
-     * Runs the hooks, then asks the child to end. While the key is held, hooks that block delay the request by a quarter of the
-     * grace. After a loss the child needs that time itself, so the request waits only until every hook has had its turn.
+     * Runs the stop hooks, then asks the child to end. While the key is held, blocking hooks delay that request by at
+     * most a quarter of the grace. After a loss the child needs that time itself, so the request waits only long enough
+     * for every hook to start.
      */
     void stop(StopReason why, long killAt) {
         run.callOff();
@@ -131,7 +135,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         return killedAt;
     }
 
-    /** Whether the child has ended. The machine may hear of it later, behind the events of many other children. */
+    /** Whether the child has ended. The machine may get that event later, queued behind the events of many other children. */
     boolean hasEnded() {
         return ended;
     }

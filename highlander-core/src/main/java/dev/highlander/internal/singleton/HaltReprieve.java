@@ -3,8 +3,8 @@ package dev.highlander.internal.singleton;
 import static dev.highlander.time.Time.plus;
 
 /**
- * Decides when to halt for a child that has had no time to obey its kill, as after a freeze. The child gets {@link #OBEYS_NANOS}
- * from its own kill, in time that the process really runs.
+ * Decides when to halt the JVM for a child that has had no time to obey its kill, as after a freeze. The child gets
+ * {@link #OBEYS_NANOS} from the moment of its kill, counting only time in which the process runs.
  *
  * <p>The caller checks every {@link #SLICE_NANOS}. A check counts as one slice however late it comes. So a further
  * freeze, a garbage collection or an exhausted processor quota costs the child one slice at most.
@@ -16,14 +16,14 @@ final class HaltReprieve {
     static final long SLICE_NANOS = 5_000_000L;
 
     /**
-     * The delay before the warning. Most children have ended by then, and a thread dump for each would slow down the
-     * others.
+     * The delay before the warning. Most children have ended by then, and a thread dump for each child would slow down
+     * the rest.
      */
     private static final long WARN_NANOS = 15_000_000L;
 
     enum Verdict {
         WAIT,
-        /** Tell that the JVM is about to halt, and wait. Comes once, before {@link #HALT}. */
+        /** Warn that the JVM is about to halt, and keep waiting. Returned once, before {@link #HALT}. */
         WARN,
         HALT
     }
@@ -35,7 +35,7 @@ final class HaltReprieve {
     private long ranSinceKill;
     private boolean warned;
 
-    /** {@code longestNanos} limits the running time in all, because the kill itself may block or never get its turn. */
+    /** {@code longestNanos} limits the total running time, because the kill itself may block or never be scheduled. */
     HaltReprieve(long now, long leaseEnd, long longestNanos) {
         this.leaseEnd = leaseEnd;
         this.latestInLease = plus(now, Math.max(OBEYS_NANOS, plus(leaseEnd, -now) / 2));
@@ -48,7 +48,7 @@ final class HaltReprieve {
         ranSinceKill += Math.max(0, Math.min(SLICE_NANOS, now - killedAt));
         long left = Math.min(OBEYS_NANOS - ranSinceKill, longestNanos - ran);
         if (now < leaseEnd) {
-            left = Math.min(left, latestInLease - now); // a halt that can still come within the lease must do so
+            left = Math.min(left, latestInLease - now); // halt within the lease while that is still possible
         }
         if (!warned && left <= OBEYS_NANOS - WARN_NANOS) {
             warned = true;

@@ -26,7 +26,7 @@ final class HeldTerm implements Term {
     private final Function<String, RuntimeException> notHeld;
     private final long token;
     private final Instant since;
-    /** The stop hooks, each under a key of its own: the same code may be added twice and removed once. */
+    /** The stop hooks, each under a unique map key, because the same hook may be added twice and removed once. */
     private final Map<Object, Consumer<StopReason>> hooks = new LinkedHashMap<>();
 
     private @Nullable StopReason stopping;
@@ -49,7 +49,7 @@ final class HeldTerm implements Term {
         this.since = since;
     }
 
-    /** Ends this object, and returns a new one of the same term for the next child. */
+    /** Ends this object, and returns a new object for the same term. The restarted child gets the new object. */
     HeldTerm again() {
         end();
         return new HeldTerm(hold, node, time, notHeld, since);

@@ -1,12 +1,12 @@
 package dev.highlander.internal.singleton;
 
 /**
- * Measures how much steps of the wall clock and pauses of the process have taken from the lease of one hold. It reads
- * no clock.
+ * Measures how much of one hold's lease was lost to steps of the wall clock and to pauses of the process. Reads no
+ * clock.
  *
- * <p>A hold counts every leap of the wall clock against its lease, and does not tell when its last check was sent. But
- * a deadline that the hold has shown once stays true by the boot clock, minus the time that the computer has slept
- * since.
+ * <p>A hold counts every leap of the wall clock against its lease, and does not expose when its last check was sent.
+ * But by the boot clock, an earlier deadline of the hold stays valid, minus the time that the computer has been
+ * suspended since.
  */
 final class LeaseDisturbances {
     /** Timers are late by less than this on a healthy machine. */
@@ -30,7 +30,7 @@ final class LeaseDisturbances {
             long newStep = steps - lastSteps;
             long newSleep = leap - lastLeap - newStep;
             long fall = shown + stepped - newSleep - deadBy;
-            // A deadline may fall for another reason too, so no more than the steps is given back.
+            // The deadline may also have fallen for another reason, so credit at most the size of the clock steps.
             stepped = Math.max(0, Math.min(fall, stepped + newStep));
             step = newStep > 0 ? newStep : step;
             slept += newSleep > PAUSE_NANOS ? newSleep : 0;
@@ -41,7 +41,7 @@ final class LeaseDisturbances {
         lastSteps = steps;
     }
 
-    /** Forgets the pauses so far, because the key has outlasted them. */
+    /** Resets the recorded pauses, because the hold has survived them. */
     void outlasted() {
         slept = 0;
         late = 0;
@@ -62,7 +62,7 @@ final class LeaseDisturbances {
         return slept;
     }
 
-    /** The least time for which the process has not run. */
+    /** A lower bound for the time in which the process did not run. */
     long late() {
         return late;
     }

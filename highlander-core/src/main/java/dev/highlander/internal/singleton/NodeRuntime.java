@@ -58,7 +58,7 @@ public final class NodeRuntime {
 
     /**
      * @param log gets the log lines of the singletons
-     * @param notHeld makes a {@link NotHeldException} from its message, because only the released package can call that constructor
+     * @param notHeld makes a {@link NotHeldException} from its message, because its constructor is package-private
      */
     public NodeRuntime(Locks locks, System.Logger log, Function<String, RuntimeException> notHeld) {
         this.locks = locks;
@@ -85,7 +85,7 @@ public final class NodeRuntime {
         return requests.standstills();
     }
 
-    /** Makes a runner and adds it to the open ones. Other threads see it only when it is complete. */
+    /** Creates a runner and adds it to the open runners. Other threads see the runner only when it is fully constructed. */
     public SingletonRunner enter(Function<Threads, SingletonRunner> make) {
         return Daemons.callWith(loader, () -> add(make));
     }
@@ -167,8 +167,8 @@ public final class NodeRuntime {
     }
 
     /**
-     * Polls for leaps of the wall clock. Threads wait by the monotonic clock, so after a suspend their timers would be
-     * late by its length.
+     * Polls for leaps of the wall clock. Threads wait by the monotonic clock, so their timers would otherwise be late
+     * by the length of a suspend.
      */
     private void watchForSuspend(Agenda agenda, Lease lease) {
         long every = Math.min(100_000_000L, lease.margin() / 2);

@@ -110,7 +110,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         CompletableFuture<Exit> closed = runner.ended();
         // Dependent actions must not run on the decisions thread, which watches the deadlines of all singletons.
         CompletableFuture<Exit> told = closed.thenApplyAsync(exit -> exit, runner.reporter()::execute);
-        if (closed.isDone()) { // the thread of listeners may have ended
+        if (closed.isDone()) { // the listener thread may have ended
             told.complete(closed.join());
         }
         return told.minimalCompletionStage();
@@ -148,8 +148,8 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         boolean interrupted = false;
         try {
             while (true) {
-                // Check again after an interrupt: the caller may be a child that has just begun and was not known
-                // before.
+                // Check again after an interrupt: the caller may be a child that has just started and whose thread was
+                // not registered yet.
                 if (runner.owns(Thread.currentThread())) {
                     return;
                 }

@@ -24,7 +24,8 @@ public final class OpenSingletons {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     private static final Map<OpenSingleton, Closer> OPEN = new LinkedHashMap<>();
     /**
-     * Registered only while there is something to close. Otherwise an undeployed application would never be garbage.
+     * Registered only while there is something to close. Otherwise an undeployed application could never be garbage
+     * collected.
      */
     private static final Thread HOOK = Daemons.shared("highlander-shutdown", OpenSingletons::closeAll);
 
@@ -87,11 +88,11 @@ public final class OpenSingletons {
 
     /**
      * Closes supervisors first, which close their wrapped singletons. Then asks all other singletons to stop, the
-     * latest first, and waits for them. Closes their locks last, which tells the other nodes. Locks stay open if a
+     * latest first, and waits for them. Closes their locks last, which notifies the other nodes. Locks stay open if a
      * supervisor without the hook still uses them.
      */
     public static void closeAll() {
-        // Without lambdas: this runs once in a JVM, and other nodes wait for it meanwhile.
+        // No lambdas here: linking them on first use takes time, and other nodes are waiting for the keys.
         List<OpenSingleton> latestFirst = closedBy(Closer.HOOK);
         Set<Locks> locks = locksOf(latestFirst);
         locks.addAll(locksOf(closedBy(Closer.SUPERVISOR)));

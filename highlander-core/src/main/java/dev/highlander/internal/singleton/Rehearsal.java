@@ -36,11 +36,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays the whole life of a singleton, with a lock service, a child and a log that nobody else sees.
+ * Warms up the JVM by running a singleton's whole life cycle, with a private lock service, child and log.
  *
- * <p>A JVM loads and links code when it first runs. Without the rehearsal, that would take most of the time of the first takeover,
- * and most JVMs have only one. It would also happen when a process that was frozen resumes after the end of its lease, and
- * delay the stop of its child.
+ * <p>A JVM loads and links code when it first runs. Without the rehearsal, that would take most of the time of the first
+ * takeover, and most JVMs take over only once. Loading would also delay the stop of a child when a frozen process resumes after
+ * the end of its lease.
  */
 final class Rehearsal implements Locks, SingletonListener {
     private static final AtomicBoolean DONE = new AtomicBoolean();
@@ -72,7 +72,7 @@ final class Rehearsal implements Locks, SingletonListener {
                 Key.of(NAME), child, this, policy, control, threads, JvmHalt.real(), null, Placement.ANYWHERE));
     }
 
-    /** In the first call of this JVM; not by clocks that a test turns. */
+    /** Starts the rehearsal on the first call in this JVM. Does nothing on a test's clock. */
     static void once(Time time) {
         if (time == Time.system() && !DONE.getAndSet(true)) {
             var unused = time.fork("highlander-rehearsal", () -> {
@@ -91,7 +91,7 @@ final class Rehearsal implements Locks, SingletonListener {
         return runner.ended();
     }
 
-    /** Ends each term in another way: by the end of its lease, by a loss, by a step down and by a stop. */
+    /** Ends each term in a different way: by lease expiry, by a loss, by a step-down and by a stop. */
     @Override
     public void changed(Transition transition) {
         Rehearsed present = hold;
@@ -106,7 +106,7 @@ final class Rehearsal implements Locks, SingletonListener {
             case 2 -> present.claimant.lost(present, Loss.DISCONNECTED);
             case 3 -> runner.stepDown(1);
             default -> {
-                // As a shutdown hook does.
+                // Close from another thread, as a shutdown hook does.
                 var unused = time.fork("highlander-rehearsal", new OpenSingleton(runner)::close);
             }
         }
@@ -200,7 +200,7 @@ final class Rehearsal implements Locks, SingletonListener {
     @Override
     public void close() {}
 
-    /** Writes nothing. All levels are on, so that the journal makes its lines. */
+    /** Writes nothing. All levels are enabled, so that the code that builds log lines runs too. */
     private static final class Silent implements System.Logger {
         @Override
         public String getName() {

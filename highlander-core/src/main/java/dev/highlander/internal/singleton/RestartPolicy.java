@@ -34,7 +34,7 @@ public final class RestartPolicy implements Restarts {
     private final DoubleSupplier random;
 
     // Guarded by this.
-    private @Nullable RestartWindow restarts; // made at the first restart: of thousands of keys, few have one
+    private @Nullable RestartWindow restarts; // created at the first restart: most keys never have one
     private int inARow;
     private boolean stoodAside;
 
@@ -62,7 +62,7 @@ public final class RestartPolicy implements Restarts {
         return new RestartPolicy(when, intensity, backoff, random);
     }
 
-    /** Returns the policy of a wrapped child, whose supervisor is told of its end. */
+    /** Returns the policy of a wrapped child, whose supervisor is notified when the child ends. */
     public static RestartPolicy wrapped(Restart when, Intensity intensity) {
         return new RestartPolicy(when, intensity, null, () -> 0);
     }

@@ -26,21 +26,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A child starts only under a hold that is startable and leaves time to stop the child.
- *   <li>A child starts again only when the one before it is gone. It does not if a stop has begun for another reason than the child's
- *       own failure.
+ *   <li>A child restarts only after the previous child has ended. It does not restart if a stop has begun for any reason but the
+ *       child's own failure.
  *   <li>A key is released, or claimed again, only when there is no child.
- *   <li>A stop that has begun is never taken back.
- *   <li>During a standstill, the key is neither claimed nor kept. During a deferral, a child that runs keeps it.
- *   <li>When the hold is lost, or too little of its lease is left, the child is stopped, then killed, then declared stuck. Each step
- *       comes early enough that the next holder's child does not meet it.
+ *   <li>A stop that has begun is never cancelled.
+ *   <li>During a standstill, the key is neither claimed nor kept. During a deferral, a running child keeps the key.
+ *   <li>When the hold is lost, or too little of its lease is left, the child is stopped, then killed, then declared stuck. Each
+ *       step comes early enough that the child does not overlap with the next holder's child.
  *   <li>A step of the wall clock counts against the lease, so it stops the child. It does not shorten the time for that stop.
  * </ul>
  *
- * <p>Each call has the {@code deadBy} of the present hold, because that moves without an event. The caller sends {@link Event.Tick} at
- * {@link #wakeAt}.
+ * <p>Each call passes the present hold's {@code deadBy}, because that deadline changes without an event. The caller sends
+ * {@link Event.Tick} at {@link #wakeAt}.
  */
 public final class SingletonMachine {
-    /** In an ordered stop, a child is stuck if it still runs this long after its kill. */
+    /** In an orderly stop, a child is stuck if it still runs this long after its kill. */
     static final long KILL_WAIT_NANOS = 1_000_000_000L;
 
     sealed interface Event {
@@ -72,8 +72,8 @@ public final class SingletonMachine {
         record Standstill(boolean begins) implements Event {}
 
         /**
-         * This node leaves the key to another one until that time, unless a child is here. A deferral replaces the
-         * previous one.
+         * This node leaves the key to another node until {@code until}, unless a child is here. A deferral replaces the
+         * previous deferral.
          */
         record Deferral(long until) implements Event {}
 
@@ -100,7 +100,7 @@ public final class SingletonMachine {
         /**
          * A stuck child has lost its key, so its process has to end.
          *
-         * @param reprieve decides when, if the child has had no time to obey its kill; null for at once
+         * @param reprieve decides when to halt, if the child has had no time to obey its kill; null to halt at once
          */
         record Halt(@Nullable HaltReprieve reprieve) implements Action {}
 
@@ -119,7 +119,7 @@ public final class SingletonMachine {
     /**
      * The settings of one singleton.
      *
-     * @param graceNanos how long an ordered stop may take before the kill
+     * @param graceNanos how long an orderly stop may take before the kill
      * @param stopBudgetNanos the most that a stop may take when the key is lost
      * @param marginNanos the part at the end of the lease that is never used
      * @param halt whether a stuck child whose key is lost takes the JVM down
@@ -146,7 +146,10 @@ public final class SingletonMachine {
         /** The child has ended by itself, {@code ranFor} nanoseconds after its start. */
         Next after(Exit exit, long ranFor, long now);
 
-        /** The child ran that long and was then asked to end. That is no failure, even if its stop failed. */
+        /**
+         * Records that the child ran for {@code ranFor} nanoseconds and was then asked to end. This is not a failure,
+         * even if the stop failed.
+         */
         default void ran(long ranFor) {}
     }
 
@@ -229,7 +232,7 @@ public final class SingletonMachine {
         } else if (event instanceof Event.Broken broken) {
             broken(broken.why, now);
         } else if (event instanceof Event.FoundStuck) {
-            foundStuck = true; // comes once, and may come long before the stop
+            foundStuck = true; // reported only once, possibly long before the stop
         } else if (event instanceof Event.NotAsked) {
             killSoon(now);
         } else if (event instanceof Event.Close close) {
@@ -270,7 +273,7 @@ public final class SingletonMachine {
         if (state == State.STANDBY && claimed) {
             become(State.SETTLING, Reason.GRANTED, null);
         } else {
-            release(Reason.STOPPED); // the grant and a withdrawal crossed
+            release(Reason.STOPPED); // the claim was withdrawn while the grant was in flight
         }
     }
 
@@ -324,7 +327,10 @@ public final class SingletonMachine {
         }
     }
 
-    /** Kills the child, and keeps its key until it says that it has ended. That may be never, but no copy is better than two. */
+    /**
+     * Kills a child that can't be supervised, and keeps the key until the child reports its end. The child may never do
+     * so, but running no copy is better than running two.
+     */
     private void broken(Throwable why, long now) {
         if (state == State.STARTING || state == State.RUNNING) {
             failure = why;
@@ -499,7 +505,7 @@ public final class SingletonMachine {
         }
     }
 
-    /** Reports a stuck child. A child that gets a reprieve is not reported yet: the reprieve warns if it has to. */
+    /** Reports a stuck child. A child that gets a reprieve is not reported yet: the reprieve issues the warning if needed. */
     private void stuck(long now) {
         boolean halting = lost && policy.halt;
         if (!halting || now < haltAt() || !needsReprieve(now)) {
@@ -514,18 +520,16 @@ public final class SingletonMachine {
     }
 
     /**
-     * The time by which a child whose key is lost must be dead. A step of the wall clock leaves it the time of one
-     * stop, within the lease as the boot clock counts it. It gets no more, because the step may be the only sign that a
-     * virtual machine was paused.
+     * The time by which a child whose key is lost must be dead. After a step of the wall clock, the child still gets
+     * the time for one stop, within the lease as the boot clock counts it. The child gets no more, because the step may
+     * be the only sign that a virtual machine was paused.
      */
     private long endBy(long now, long deadBy, long stepped) {
         long afterOneStop = plus(now, plus(policy.stopBudgetNanos, policy.marginNanos));
         return Math.max(deadBy, Math.min(plus(deadBy, stepped), afterOneStop));
     }
 
-    /**
-     * The time at which the JVM must halt. Without a lease that is at once, since nothing tells how much time is left.
-     */
+    /** The time at which the JVM must halt. Without a lease the halt is due at once, because the remaining time is unknown. */
     private long haltAt() {
         return lostDeadBy == NEVER ? Long.MIN_VALUE : lostDeadBy - policy.marginNanos;
     }
@@ -581,7 +585,7 @@ public final class SingletonMachine {
         }
     }
 
-    /** Changes the state. Nothing else does. */
+    /** The only method that changes the state. */
     private void become(State next, Reason reason, @Nullable Throwable cause) {
         State from = state;
         assert next.hasChild() || next == State.SETTLING || !holding : "nothing runs, yet the key is held";

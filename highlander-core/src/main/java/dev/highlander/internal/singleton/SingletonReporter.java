@@ -21,10 +21,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reports the changes of a singleton to the log and to listeners. Both may block, so they run on the thread of
- * listeners.
- */
+/** Reports the changes of a singleton to the log and to listeners. Both may block, so they run on the listener thread. */
 final class SingletonReporter {
     /** A shorter wait is not logged. */
     private static final long BRIEF_NANOS = 300_000_000L;
@@ -35,7 +32,7 @@ final class SingletonReporter {
     /** How often a standby asks the lock service for a holder that it does not know yet. */
     private static final long ASK_AGAIN_NANOS = 10_000_000_000L;
 
-    /** With more singletons, a line for each standby would bury all others, and each line costs a query. */
+    /** With more singletons than this, standbys are not logged: their lines would flood the log, and each line costs a query. */
     private static final int MOST_STANDBYS_TOLD = 100;
 
     private final Key key;
@@ -105,9 +102,7 @@ final class SingletonReporter {
         events.execute(() -> tell(transition, wait));
     }
 
-    /**
-     * {@code cause} names the clock step or pause that has cost the key or the child's time; empty if there was none.
-     */
+    /** {@code cause} names the clock step or pause that lost the key or shortened the child's stop; empty if there was none. */
     void stuck(boolean lost, boolean halting, String cause) {
         String then = !lost
                 ? "This node keeps the key, so no other node runs it before the child or this process ends."
@@ -164,7 +159,10 @@ final class SingletonReporter {
         }
     }
 
-    /** Waits until the log and the listeners have seen the change to CLOSED. A listener does not wait, because it would block that. */
+    /**
+     * Waits until the log and the listeners have seen the change to CLOSED. Returns at once on the listener thread,
+     * which would deadlock.
+     */
     void awaitEndReported() throws InterruptedException {
         if (!isCurrent()) {
             endReported.await();
@@ -192,7 +190,7 @@ final class SingletonReporter {
         }
     }
 
-    /** {@code again} tells whether this node's own name was the last answer. */
+    /** {@code again} is true if the previous answer named this node as the holder. */
     private void askForHolder(boolean again) {
         if (runtime.size() > MOST_STANDBYS_TOLD) {
             return;

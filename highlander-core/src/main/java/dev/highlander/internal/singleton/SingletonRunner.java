@@ -44,10 +44,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link SingletonMachine}: passes events to it, and carries out its actions.
  *
- * <p>Everything here but the getters runs on the decisions thread of {@link NodeRuntime} and returns at once. Code that
+ * <p>The machine and its actions run on the decisions thread of {@link NodeRuntime}, and must not block. Code that
  * might block, such as a child, runs on other threads.
  *
- * <p>The supervisor of a wrapped child sees this as a {@link Child}.
+ * <p>The supervisor of a wrapped child sees this runner as a {@link Child}.
  */
 public final class SingletonRunner implements Child, LocalSingleton {
     /**
@@ -248,7 +248,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         return present == null ? Optional.empty() : Optional.of(present.term());
     }
 
-    /** The object that was started, while it works under a key that is certainly held. */
+    /** The started service object, while the child runs and the key is certainly held. */
     @Override
     public Optional<Object> startedService() {
         ChildUnderTerm present = child;
@@ -362,7 +362,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         long leap;
         long deadBy;
         long steps;
-        do { // all three must have seen the same leaps
+        do { // retry until all three values reflect the same clock leaps
             leap = time.leap();
             deadBy = deadBy();
             steps = time.steps();
@@ -413,15 +413,15 @@ public final class SingletonRunner implements Child, LocalSingleton {
         } else if (action instanceof Action.Changed changed) {
             changed(changed);
         } else if (action instanceof Action.Over over) {
-            OpenSingletons.forget(new OpenSingleton(this)); // before anybody hears of the end
+            OpenSingletons.forget(new OpenSingleton(this)); // before any waiter sees the end
             closed.complete(over.exit());
             runtime.leave(this);
         }
     }
 
     /**
-     * Runs {@code task} on the child. Does nothing if there is none: its start has failed, and the machine is about to
-     * hear of that.
+     * Runs {@code task} on the child. Does nothing if there is no child: the start has failed, and the machine is about
+     * to get that event.
      */
     private void withChild(Consumer<ChildUnderTerm> task) {
         ChildUnderTerm present = child;
@@ -615,7 +615,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
             decisions.execute(() -> {
                 if (tenure == this && hold == about) {
                     if (event instanceof Event.Lost) {
-                        endTerm(); // in an orderly stop, too
+                        endTerm(); // even if an orderly stop is under way
                     }
                     handle(event);
                 }
@@ -623,8 +623,8 @@ public final class SingletonRunner implements Child, LocalSingleton {
         }
 
         /**
-         * Releases a hold that is on its way. This must come before the singleton ends, because its closer may close
-         * the locks next.
+         * Releases a hold that was granted but has not reached the decisions thread yet. This must happen before the
+         * singleton ends, because the caller that closes the singleton may close the locks next.
          */
         void withdraw() {
             withdrawn = true;

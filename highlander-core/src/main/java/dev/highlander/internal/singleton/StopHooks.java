@@ -43,7 +43,7 @@ final class StopHooks {
         fork(() -> drain(this::run));
     }
 
-    /** Uses an agenda of its own, because the singleton's agendas may close before the time is up. */
+    /** Uses a separate agenda, because the singleton's agendas may close before the timer fires. */
     private void watch() {
         try {
             Agenda timer = time.agenda(child + "-on-stop-timer");

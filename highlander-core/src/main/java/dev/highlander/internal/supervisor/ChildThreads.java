@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clock whose forks are the threads of one child. The child's factory makes them. Without a factory, they are daemon
- * threads with the child's context class loader. Agendas run none of the child's code, so they come from the wrapped
- * clock.
+ * A clock whose forks are the threads of one child. The child's thread factory creates them. Without a factory, they
+ * are daemon threads with the child's context class loader. Agendas run none of the child's code, so they come from the
+ * wrapped clock.
  */
 public final class ChildThreads implements Time {
     private final Time time;
@@ -32,7 +32,7 @@ public final class ChildThreads implements Time {
         return new ChildThreads(time, factory, loader);
     }
 
-    /** Whether the threads are real. The clock of a test runs the threads of its children itself. */
+    /** Whether {@code time} is the system clock, with real threads. A test's clock runs the threads of its children itself. */
     public static boolean areSystems(Time time) {
         return (time instanceof ChildThreads threads ? threads.time : time) == Time.system();
     }
@@ -60,8 +60,8 @@ public final class ChildThreads implements Time {
     }
 
     /**
-     * Makes a thread that runs {@code work} once it is started. If the factory has started the thread itself, it runs
-     * nothing, because nobody could wait for that child or stop it.
+     * Makes an unstarted thread that runs {@code work}. If the factory has started the thread itself, {@code work} does
+     * not run, because Highlander could neither wait for that child nor stop it.
      */
     static Thread make(ThreadFactory factory, Runnable work) {
         AtomicBoolean ours = new AtomicBoolean();

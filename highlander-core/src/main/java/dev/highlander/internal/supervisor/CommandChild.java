@@ -45,7 +45,7 @@ public final class CommandChild implements Child {
         }
     }
 
-    /** Polls, because Java notices the end of a grandchild more slowly. */
+    /** Polls, because {@code onExit()} is slow to notice the end of a grandchild. */
     private void pollDescendants() {
         Map<ProcessHandle, CompletableFuture<ProcessHandle>> exits = new HashMap<>();
         while (!allGone(exits)) {
@@ -55,8 +55,9 @@ public final class CommandChild implements Child {
     }
 
     /**
-     * Whether all descendants have ended. Their set can grow, because a kill looks for descendants again. The first
-     * process of a container inherits orphans. They look alive for ever, so only their exit shows their end.
+     * Whether all descendants have ended. The set can grow, because a kill looks for descendants again. In a container,
+     * the first process inherits orphans, and {@code isAlive()} stays true for them. Only {@code onExit()} shows that
+     * they have ended.
      */
     private boolean allGone(Map<ProcessHandle, CompletableFuture<ProcessHandle>> exits) {
         synchronized (descendants) {
@@ -79,7 +80,7 @@ public final class CommandChild implements Child {
 
     @Override
     public CompletionStage<Exit> ended() {
-        return ended.minimalCompletionStage(); // so that nobody else can complete it
+        return ended.minimalCompletionStage(); // so that callers can't complete it
     }
 
     @Override

@@ -5,11 +5,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Finds threads of children that are in {@link System#exit}. That call waits for the shutdown hooks, which wait for the children, and
- * it never returns. So nothing of the child runs on that thread any more.
+ * Finds children's threads that are inside {@link System#exit}. That call waits for the shutdown hooks, and the hooks
+ * wait for the children. The call never returns, so no more of the child's code runs on such a thread.
  */
 public final class JvmExit {
-    /** A thread that obeys its interrupt has ended by then. */
+    /** The time within which a thread that obeys its interrupt has ended. */
     private static final int OBEYS_WITHIN_MILLIS = 100;
 
     private JvmExit() {}

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The children that a failed start has left running.
  *
- * @param exit the failure of the start, which is told when all of them have ended
+ * @param exit the failure of the start, which is reported when all these children have ended
  */
 public record LeftByStart(List<Child> left, Exit exit) implements Child {
     @Override

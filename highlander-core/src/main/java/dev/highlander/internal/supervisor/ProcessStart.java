@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 @FunctionalInterface
 public interface ProcessStart {
-    /** The environment variable that identifies such a process. Only Linux shows it to other processes. */
+    /** The environment variable that identifies a process left by a failed start. Only Linux shows it to other processes. */
     String MARK = "HIGHLANDER_PROCESS";
 
     long POLL_NANOS = 5_000_000L;
@@ -22,7 +22,7 @@ public interface ProcessStart {
     /** Starts the process, as {@link ProcessBuilder#start} does. Tests replace this. */
     Process start(ProcessBuilder builder) throws IOException;
 
-    /** Starts the process. If this throws, nothing of it runs. */
+    /** Starts the process. If this method throws, no process is left running. */
     default Process startOrKill(ProcessBuilder builder) throws IOException {
         String mark = UUID.randomUUID().toString();
         builder.environment().put(MARK, mark);
@@ -57,7 +57,7 @@ public interface ProcessStart {
                 .toList();
     }
 
-    /** A process that is dead has no environment, even if nobody has waited for it. */
+    /** Whether the process has the mark in its environment. A dead process has no environment, even before it is reaped. */
     private static boolean carries(ProcessHandle process, String mark) {
         try {
             Path environment = Path.of("/proc", Long.toString(process.pid()), "environ");

@@ -72,7 +72,7 @@ public final class ServiceChild<S> implements Child {
 
     @Override
     public CompletionStage<Exit> ended() {
-        return ended.minimalCompletionStage(); // so that nobody else can complete it
+        return ended.minimalCompletionStage(); // so that callers can't complete it
     }
 
     @Override
@@ -83,7 +83,7 @@ public final class ServiceChild<S> implements Child {
     private synchronized void stop(StopReason why, Exit exit) {
         if (stopper == null) {
             Thread made = ChildThreads.make(threads, () -> {
-                Thread.currentThread().setContextClassLoader(loader); // not the loader of the thread that found it dead
+                Thread.currentThread().setContextClassLoader(loader); // not the loader of the calling thread
                 try {
                     service.stop(started, why);
                     ended.complete(exit);

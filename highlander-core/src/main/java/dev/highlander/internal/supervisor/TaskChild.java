@@ -47,7 +47,7 @@ final class TaskChild implements Child {
 
     @Override
     public CompletionStage<Exit> ended() {
-        return ended.minimalCompletionStage(); // so that nobody else can complete it
+        return ended.minimalCompletionStage(); // so that callers can't complete it
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes daemon threads that keep nothing of the thread that happened to need them first.
+ * Makes daemon threads that retain no references from the thread that creates them.
  *
  * <p>A plain new thread copies its maker's inheritable thread-locals, such as the tenant of a request. Before Java 24 it also keeps
  * the class loader of every class on its maker's stack, so an undeployed application is never collected.
@@ -15,7 +15,7 @@ public final class Daemons {
 
     private Daemons() {}
 
-    /** Makes an unstarted thread that ends with the object that makes it. It has the caller's context class loader. */
+    /** Makes an unstarted thread that does not outlive its owner. The thread has the caller's context class loader. */
     public static Thread thread(String name, Runnable work) {
         return thread(name, Thread.currentThread().getContextClassLoader(), work);
     }
@@ -40,7 +40,7 @@ public final class Daemons {
         return new Thread(null, work, name, 0, false);
     }
 
-    /** Does what {@link #callWith} does, for work without a result. */
+    /** Like {@link #callWith}, for work without a result. */
     public static void runWith(@Nullable ClassLoader loader, Runnable work) {
         callWith(loader, () -> {
             work.run();
