@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locks that a test grants and takes away. By default nothing happens by itself: claims wait for {@link #grant}, and
- * claimants are told on the calling thread.
+ * claimants are notified on the calling thread.
  *
  * <p>In {@linkplain #automatic() automatic} mode, keys are granted and kept as by a real lock service, unless the test
  * gives them to another node, takes them away or cuts the node off.
@@ -86,8 +86,8 @@ public final class FakeLocks implements Locks {
 
     /**
      * Switches to automatic mode. Each claimed key is granted and startable at once, in the order of the claims, unless
-     * another node {@linkplain #giveToOther has} it. Holds are confirmed every {@linkplain Lease#heartbeat() fifth of
-     * the lease}. Claimants are told on an agenda of {@link #time()}.
+     * another node {@linkplain #giveToOther has} it. Holds are confirmed every
+     * {@linkplain Lease#heartbeat() fifth of the lease}. Claimants are notified on an agenda of {@link #time()}.
      */
     public FakeLocks automatic() {
         Agenda mine;
@@ -187,8 +187,8 @@ public final class FakeLocks implements Locks {
     }
 
     /**
-     * Stops all grants and confirmations. Holds then expire with their lease when the clock is turned. Locks without a
-     * lease notice nothing.
+     * Stops all grants and confirmations. Holds then expire with their lease when the test advances the clock. Holds
+     * without a lease never expire.
      */
     public void cutOff() {
         synchronized (this) {
@@ -350,7 +350,7 @@ public final class FakeLocks implements Locks {
         return checks.listen(listener);
     }
 
-    /** {@inheritDoc} There are no other nodes, so this node hears only its own texts. */
+    /** {@inheritDoc} There are no other nodes, so this node receives only its own texts. */
     @Override
     public Optional<Messages> messages() {
         return Optional.of(board);

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * <p>After the test, every singleton that is still open is closed. The test fails if
  *
  * <ul>
- *   <li>a child goes on although it was interrupted, and once more when its grace was over;
- *   <li>a thread still runs that a child has started.
+ *   <li>a child keeps running after two interrupts: one at its stop, and one at the end of its grace;
+ *   <li>a thread that a child has started still runs.
  * </ul>
  *
  * The failure names the thread and shows what it does. Threads of the common pool and of pools that existed before are not
@@ -131,7 +131,7 @@ public final class HighlanderExtension
         context.getStore(SPACE).put(HighlanderExtension.class, this);
     }
 
-    /** JUnit calls the outermost extension first, so the innermost one stays. */
+    /** JUnit calls the outermost extension first, so the innermost extension is stored last and wins. */
     @Override
     public void beforeEach(ExtensionContext context) {
         context.getStore(SPACE).put(HighlanderExtension.class, this);

@@ -126,7 +126,7 @@ public abstract class LocksContract {
             try {
                 locks.close();
             } catch (StuckChildException e) {
-                // The test has left a hold, and has made its own assertions about that.
+                // The test has left a hold unreleased, and has made its own assertions about it.
             }
         }
     }
@@ -194,7 +194,7 @@ public abstract class LocksContract {
         second.awaitStartable();
     }
 
-    /** {@link dev.highlander.lock.LookAlikes} does what is needed for this. */
+    /** A service passes this test by using {@link dev.highlander.lock.LookAlikes}. */
     @Test
     void keys_that_only_look_alike_exclude_each_other_and_have_tokens_that_rise() throws Exception {
         Key key = key("caf\u00e9");
@@ -436,7 +436,7 @@ public abstract class LocksContract {
         oneRoundOf(b);
         Blocker blocker = new Blocker(b);
         holder.end();
-        oneRoundOf(a); // it has been released by now
+        oneRoundOf(a); // the key has been released by now
         waiter.withdraw();
         blocker.end();
 
@@ -581,7 +581,7 @@ public abstract class LocksContract {
                 .toList();
     }
 
-    /** A service may hear a moment later that another one holds a key, and under which token. */
+    /** Polls, because a service may learn of another service's hold and its token a moment late. */
     private Holder awaitHolderWithToken(Locks locks, Key key) throws Exception {
         long end = System.nanoTime() + patience().toNanos();
         Optional<Holder> holder = await(locks.holder(key));
@@ -635,7 +635,7 @@ public abstract class LocksContract {
                 .isEqualTo("own");
     }
 
-    /** Sends hellos until one is heard, because the first messages may be lost. Then waits for the last hello. */
+    /** Sends hellos until one arrives, because the first messages may be lost. Then sends a last hello and waits for it. */
     private void awaitHello(Locks from, BlockingQueue<String> heard) throws InterruptedException {
         Messages messages = from.messages().orElseThrow();
         String hello = "hello from " + from.node().name();
@@ -882,8 +882,8 @@ public abstract class LocksContract {
     }
 
     /**
-     * A process whose {@code main} has failed must end, and not stay to run singletons. The threads of a service are found by
-     * their group, which they take from the thread that opens it.
+     * A process whose {@code main} has failed must exit instead of staying alive to run singletons. The test finds a
+     * service's threads by their thread group, which they inherit from the thread that opens the service.
      */
     @Test
     void no_thread_of_a_service_keeps_the_process_alive() throws Exception {
@@ -974,7 +974,7 @@ public abstract class LocksContract {
 
         outage.begin();
         Recorder claimed = claim(locks, key("in-the-outage"));
-        claimed.giveBackWhatIsLost(); // a server that has just come back is slow, and may lose it again
+        claimed.giveBackWhatIsLost(); // a server that has just come back is slow, and the key may be lost again
         Recorder withdrawn = claim(locks, key("withdrawn"));
         withdrawn.withdraw();
         awaitHeard(heard, condition -> condition.phase() != Condition.Phase.READY);

@@ -237,7 +237,7 @@ public final class ManualTime implements Time, AutoCloseable {
         }
     }
 
-    /** The machine sleeps for {@code duration}: the wall clock goes on, timers and {@link #nanos()} do not. */
+    /** Simulates a suspend of {@code duration}: the wall clock advances, but timers and {@link #nanos()} do not. */
     public void leap(Duration duration) {
         synchronized (this) {
             leap = Time.plus(leap, duration.toNanos());

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 
 /** The node of one test. Closing it ends everything that the test has started. */
 final class OneNode {
-    /** Longer than any finite grace plus the wait for a kill. */
+    /** The longest finite grace that a child can have. */
     private static final Duration PAST_EVERY_GRACE = Duration.ofDays(1);
 
     /**
@@ -107,9 +107,7 @@ final class OneNode {
                 .toList();
     }
 
-    /**
-     * Nobody can end the threads of the common pool. It makes them in the group of the thread that needs them first.
-     */
+    /** The common pool creates its threads in the group of the thread that first needs them, and a test can't end them. */
     private static boolean isOfTheCommonPool(Thread thread) {
         return thread instanceof ForkJoinWorkerThread worker && worker.getPool() == ForkJoinPool.commonPool();
     }
@@ -151,7 +149,7 @@ final class OneNode {
                 Thread.currentThread().interrupt();
                 return false;
             } catch (ExecutionException e) {
-                // collected later
+                // collect() reports this failure.
             }
             return true;
         }
