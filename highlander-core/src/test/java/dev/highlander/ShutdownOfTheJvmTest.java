@@ -4,6 +4,9 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.Semaphore;
+import dev.highlander.supervisor.Shutdown;
+import org.junit.jupiter.api.io.TempDir;
 import dev.highlander.ScriptedLocks.ScriptedHold;
 import dev.highlander.internal.singleton.OpenSingletons;
 import dev.highlander.supervisor.ChildSpec;
@@ -44,6 +47,23 @@ class ShutdownOfTheJvmTest {
         }
     }
 
+    /** Ends while its task ignores interrupts. */
+    static final class WithStuckTask {
+        private WithStuckTask() {}
+
+        public static void main(String[] args) throws InterruptedException {
+            Semaphore began = new Semaphore(0);
+            Highlander.connect(args[0])
+                    .start(ChildSpec.task("relay", () -> {
+                                began.release();
+                                new Semaphore(0).acquireUninterruptibly();
+                            })
+                            .shutdown(Shutdown.kill()));
+            began.acquire();
+            System.exit(0);
+        }
+    }
+
     /** The command that runs it in a JVM of its own. */
     static List<String> java(Class<?> main) throws URISyntaxException {
         return List.of(
@@ -66,6 +86,16 @@ class ShutdownOfTheJvmTest {
         assertThat(jvm.waitFor(120, SECONDS)).isTrue();
         assertThat(said.lines())
                 .containsExactly("-third b", "-third a", "-fourth b", "-fourth a", "-first b", "-first a");
+    }
+
+    @Test
+    void a_stuck_child_is_reported_although_the_log_is_closed(@TempDir Path directory) throws Exception {
+        List<String> command = new ArrayList<>(java(WithStuckTask.class));
+        command.add(directory.toUri().toString());
+        Process jvm = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+        assertThat(new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .containsPattern("highlander: .*relay has ignored its kill");
     }
 
     @RepeatedTest(50) // whoever is told of an end first differs from run to run

@@ -25,6 +25,6 @@ import picocli.CommandLine.Command;
 final class HighlanderCommand implements Callable<Integer> {
     @Override
     public Integer call() {
-        throw FailedException.usage("There is no command. Give run, status, where, history, explain or schema.");
+        throw FailedException.usage("There is no command. Give one, such as run, status or explain.");
     }
 }

@@ -167,7 +167,7 @@ class CliTest {
 
         assertThat(err())
                 .isEqualTo(
-                        "highlander: There is no command. Give run, status, where, history, explain or schema. 'highlander --help' shows all options.\n");
+                        "highlander: There is no command. Give one, such as run, status or explain. 'highlander --help' shows all options.\n");
     }
 
     @Test

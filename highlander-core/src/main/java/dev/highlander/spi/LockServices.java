@@ -19,6 +19,8 @@ public final class LockServices {
     /** Limits the attempts to load providers, because a class loader that can't read its resources fails every time. */
     private static final int MOST_FAILURES = 10;
 
+    private static final String MERGE = "merge the files in META-INF/services when you shade jars into one";
+
     private final Context context;
     private final List<LockServiceProvider> providers = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
@@ -111,9 +113,7 @@ public final class LockServices {
     private String unknown(String url) {
         Set<String> examples = new TreeSet<>();
         providers.forEach(provider -> examples.add(provider.example()));
-        String known = examples.isEmpty()
-                ? "use a class path that has the files META-INF/services of Highlander's jars, merged"
-                : "write a URL such as " + String.join(" or ", examples);
+        String known = examples.isEmpty() ? MERGE : "write a URL such as " + String.join(" or ", examples);
         Matcher scheme = Pattern.compile("(?i)(jdbc:)?[a-z][a-z0-9+.-]{0,30}:").matcher(url);
         if (!scheme.lookingAt()) {
             String fault = url.isEmpty()
@@ -128,14 +128,20 @@ public final class LockServices {
         if (prefix.matches("(mysql|mariadb|sqlserver):")) {
             return start + "Write it as a JDBC URL, which begins with \"jdbc:" + prefix + "\".";
         }
-        return start + "Add " + missing(prefix) + ", or " + known + "."
+        return start + remedy(prefix) + ", or " + known + "."
                 + (failures.isEmpty() ? "" : " A provider could not be loaded: " + failures.get(0));
     }
 
-    private static String missing(String scheme) {
+    private String remedy(String scheme) {
         String module = scheme.matches("(jdbc:)?postg(res|resql|is)[:+].*")
                 ? "postgres"
                 : scheme.matches("jdbc:.*|tables:") ? "jdbc" : scheme.equals("cluster:") ? "cluster" : null;
-        return module == null ? "the jar of that lock service" : "the dependency dev.highlander:highlander-" + module;
+        if (scheme.equals("file:")
+                || context.classLoader().getResource("dev/highlander/" + module + "/package-info.class") != null) {
+            return "Its classes are there, so " + MERGE;
+        }
+        return module == null
+                ? "Add the jar of that lock service"
+                : "Add the dependency dev.highlander:highlander-" + module;
     }
 }

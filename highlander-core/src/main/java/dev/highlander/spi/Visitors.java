@@ -81,6 +81,9 @@ public final class Visitors {
         if (locks.notes().isEmpty()) {
             return Optional.empty();
         }
+        if (!firstCondition(locks).isReached()) {
+            throw unavailable(locks);
+        }
         BlockingQueue<Map<String, String>> told = new ArrayBlockingQueue<>(1);
         Subscription subscription = locks.notes().orElseThrow().listen(told::offer);
         try {

@@ -86,6 +86,20 @@ public class LockServicesTest {
     }
 
     @Test
+    void a_jar_that_has_lost_its_list_of_providers_gets_advice_on_shading() {
+        LockServices services = LockServices.of(new Context() {
+            @Override
+            public ClassLoader classLoader() {
+                return ClassLoader.getPlatformClassLoader();
+            }
+        });
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> services.provider("file:"))
+                .withMessageContaining("Its classes are there, so merge the files in META-INF/services");
+    }
+
+    @Test
     void two_providers_for_one_url_are_refused_whatever_their_order() throws IOException {
         LockServices services = withProvider(Rival.class.getName());
 

@@ -134,7 +134,9 @@ public final class OpenSingletons {
         try {
             closeable.close();
         } catch (Exception e) {
-            LOG.log(Level.ERROR, "Something is left open while the JVM shuts down: " + e.getMessage());
+            String text = "Something is left open while the JVM shuts down: " + e.getMessage();
+            LOG.log(Level.ERROR, text);
+            System.err.println("highlander: " + text); // The logging framework's own hook may have run already.
         }
     }
 }

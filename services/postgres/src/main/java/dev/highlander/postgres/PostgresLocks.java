@@ -48,8 +48,8 @@ import org.postgresql.PGProperty;
  * one connection for all keys, and neither a table nor an extension nor a special role.
  *
  * <p>The guarantee rests on a few conditions. There is one primary at a time. Clock rates are within 10 % of each other. A
- * child whose key is lost is down within 0.3 of the lease, or else its JVM halts. All nodes of a namespace have the same
- * lease. A connection pooler has to pool by session, and is refused otherwise.
+ * child whose key is lost is down within 0.3 of the lease, or else its JVM halts. Without a ledger, all nodes of a namespace
+ * have the same lease. A connection pooler has to pool by session, and is refused otherwise.
  */
 public final class PostgresLocks implements Locks {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");

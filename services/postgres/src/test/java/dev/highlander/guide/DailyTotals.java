@@ -20,8 +20,8 @@ public class DailyTotals {
         database.setUrl(args[0]);
         database.setConnectTimeout(2); // a task has 3 s to end after its key is lost
         LocalDate today = LocalDate.now(ZoneOffset.UTC); // the same on all nodes
-        try (Locks locks = PostgresLocks.builder().dataSource(database).connect()) {
-            Highlander highlander = Highlander.with(locks);
+        try (Locks locks = PostgresLocks.builder().dataSource(database).connect();
+                Highlander highlander = Highlander.with(locks)) {
             highlander
                     .start(highlander
                             .task("daily-totals", term -> runOnce(TermDataSource.of(database), today))

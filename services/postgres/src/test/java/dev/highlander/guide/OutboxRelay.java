@@ -36,8 +36,9 @@ public class OutboxRelay {
         OutboxRelay relay = new OutboxRelay(
                 TermDataSource.of(database), // aborts the task's connection when the key is lost
                 (id, message) -> System.out.println(id + " " + message));
-        try (Locks locks = PostgresLocks.builder().dataSource(database).connect()) {
-            Highlander.with(locks).run("outbox", relay::run).await();
+        try (Locks locks = PostgresLocks.builder().dataSource(database).connect();
+                Highlander highlander = Highlander.with(locks)) {
+            highlander.run("outbox", relay::run).await();
         }
     }
 
