@@ -4,12 +4,10 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.Semaphore;
-import dev.highlander.supervisor.Shutdown;
-import org.junit.jupiter.api.io.TempDir;
 import dev.highlander.ScriptedLocks.ScriptedHold;
 import dev.highlander.internal.singleton.OpenSingletons;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.Supervisor;
 import dev.highlander.supervisor.SupervisorSpec;
 import dev.highlander.time.Time;
@@ -20,8 +18,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What is closed when the JVM is told to end, and in which order. */
 class ShutdownOfTheJvmTest {
