@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,7 +68,7 @@ class ConnectTest {
         }
     }
 
-    @Test
+    @RepeatedTest(100) // The release of the key races with the close of the locks.
     void a_child_may_close_and_the_locks_close_after_it_has_ended() throws Exception {
         Highlander highlander = Highlander.connect(settings("first"));
         CountDownLatch returned = new CountDownLatch(1);

@@ -442,7 +442,8 @@ public final class LocalLocks implements Locks {
     }
 
     private void endIfNothingIsHeld() {
-        if (holds.isEmpty() && closed) {
+        // The flag "closed" is set earlier than the condition, and listeners still need the thread to hear of that.
+        if (holds.isEmpty() && condition().phase() == Condition.Phase.CLOSED) {
             agenda.execute(agenda::close); // after the queued notifications
         }
     }

@@ -1,6 +1,7 @@
 package dev.highlander.spi;
 
 import dev.highlander.lock.Lease;
+import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ public final class Trust {
     }
 
     /** Returns a trust for one hold. It lasts for a lease from {@code grant}, or as long as this trust, whichever ends later. */
+    @CheckReturnValue
     public Trust orFrom(Sent grant) {
         return new Trust(grant, this, leaseNanos, time);
     }
