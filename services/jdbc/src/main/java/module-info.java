@@ -11,10 +11,6 @@ module dev.highlander.jdbc {
     exports dev.highlander.jdbc.internal.connection to
             dev.highlander.postgres,
             dev.highlander.spring;
-    exports dev.highlander.jdbc.internal.protocol to
-            dev.highlander.postgres;
-    exports dev.highlander.jdbc.internal.sql to
-            dev.highlander.postgres;
 
     provides dev.highlander.spi.LockServiceProvider with
             dev.highlander.jdbc.internal.provider.JdbcProvider;

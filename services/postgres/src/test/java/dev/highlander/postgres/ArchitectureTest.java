@@ -46,6 +46,18 @@ class ArchitectureTest {
         refuse(TOP, PROVIDER);
     }
 
+    /** Class paths that were made by hand for earlier versions lack the JDBC module. */
+    @Test
+    void only_the_code_for_data_sources_needs_the_jdbc_module() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(TermDataSource|DataSourceSettings|UrlConnector)")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.highlander.jdbc..")
+                .check(MODULE);
+    }
+
     /** The two sockets are released types, so they can't move to the packages that use them. */
     @Test
     void internal_packages_use_only_values_and_two_sockets_of_the_released_types() {

@@ -34,12 +34,6 @@ public final class Beats {
         return seen.keySet().retainAll(present) || freed;
     }
 
-    /** Whether the run has sent a heartbeat since its row was last {@linkplain #read read}. */
-    public boolean hasMoved(NodeRow row) {
-        Seen before = seen.get(row.run());
-        return before != null && !rules.standsStill(before.row.beat(), row.beat());
-    }
-
     boolean areThereOthers() {
         return !seen.isEmpty();
     }

@@ -154,7 +154,7 @@ public final class Tables {
     }
 
     /** Reads the first four columns, which are those of {@link TableSql#POLL}. */
-    public static NodeRow nodeRow(ResultSet row) throws SQLException {
+    static NodeRow nodeRow(ResultSet row) throws SQLException {
         return new NodeRow(row.getString(1), row.getLong(2), row.getLong(3), row.getLong(4) * MILLI);
     }
 

@@ -1,23 +1,25 @@
 package dev.highlander.postgres.internal.session;
 
-import dev.highlander.jdbc.internal.protocol.Beats;
-import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
-import dev.highlander.jdbc.internal.protocol.TableRules;
-import dev.highlander.jdbc.internal.sql.KeyId;
-import dev.highlander.jdbc.internal.sql.Tables;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
-import dev.highlander.spi.Moment;
 import dev.highlander.time.Time;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -38,14 +40,21 @@ final class JdbcNeighbours {
                     + " group by n.nspname having count(*) = 2";
 
     /** A node, and one of the wanted keys if it holds any. */
-    private record Row(NodeRow node, String name, @Nullable String keyId) {}
+    private record Row(
+            String run,
+            long beat,
+            long leaseMillis,
+            String node,
+            @Nullable String keyId) {}
+
+    private record Beat(long count, long seenAt) {}
 
     private final SessionSettings settings;
     private final Time time;
     private final Function<LockId, Key> keys;
     private final Map<LockId, Problem> held = new LinkedHashMap<>();
     private final Set<String> logged = new HashSet<>();
-    private final Beats beats;
+    private Map<String, Beat> beats = Map.of();
     private List<String> schemas = List.of();
     private long lookAt;
 
@@ -53,7 +62,6 @@ final class JdbcNeighbours {
         this.keys = keys;
         this.settings = settings;
         this.time = time;
-        this.beats = new Beats(new TableRules(settings.lease()));
     }
 
     boolean isLookDue() {
@@ -78,13 +86,13 @@ final class JdbcNeighbours {
             return Set.of();
         }
         Map<String, List<LockId>> byId =
-                locks.stream().collect(Collectors.groupingBy(lock -> KeyId.of(keys.apply(lock), settings.namespace())));
+                locks.stream().collect(Collectors.groupingBy(lock -> idOf(keys.apply(lock), settings.namespace())));
         try {
             List<Row> rows = living(connection, byId.keySet());
             locks.forEach(held::remove);
             for (Row row : rows) {
                 for (LockId lock : byId.getOrDefault(row.keyId, List.of())) {
-                    Problem problem = Problems.heldInTables(keys.apply(lock), row.name);
+                    Problem problem = Problems.heldInTables(keys.apply(lock), row.node);
                     held.put(lock, problem);
                     warnOnce(problem);
                 }
@@ -112,25 +120,33 @@ final class JdbcNeighbours {
         }
         String sql = schemas.stream()
                 .map(LedgerTable::quoted)
-                .map(schema -> "select n.run_id, n.beat, n.freed, n.lease_ms, n.name, k.key_id from " + schema
+                .map(schema -> "select n.run_id, n.beat, n.lease_ms, n.name, k.key_id from " + schema
                         + ".highlander_node n left join (select k.key_id, k.holder from wanted w join " + schema
                         + ".highlander_key k on k.key_id = w.id) k on k.holder = n.run_id")
                 .collect(Collectors.joining(" union all ", "with wanted as (select unnest(?::text[]) as id) ", ""));
-        Moment sent = Moment.now(time);
+        long asked = time.nanos();
         List<Row> rows = Query.all(
                 connection,
                 limited(sql),
                 List.of("{" + String.join(",", keyIds) + "}"),
-                row -> new Row(Tables.nodeRow(row), row.getString(5), row.getString(6)));
+                row -> new Row(row.getString(1), row.getLong(2), row.getLong(3), row.getString(4), row.getString(5)));
+        Map<String, Beat> present = new HashMap<>();
+        List<Row> living = new ArrayList<>();
         for (Row row : rows) {
-            if (beats.hasMoved(row.node)) {
-                warnOnce(Problems.besideTables(row.name));
+            Beat beat = beats.get(row.run);
+            if (beat != null && beat.count != row.beat) {
+                warnOnce(Problems.besideTables(row.node));
+            }
+            if (beat == null || beat.count != row.beat) {
+                beat = new Beat(row.beat, time.nanos());
+            }
+            present.put(row.run, beat);
+            if (TimeUnit.NANOSECONDS.toMillis(asked - beat.seenAt) <= row.leaseMillis * 5 / 4) {
+                living.add(row);
             }
         }
-        beats.read(rows.stream().map(Row::node).toList(), sent, Moment.now(time));
-        return rows.stream()
-                .filter(row -> beats.isAlive(row.node.run(), sent.at()))
-                .toList();
+        beats = present;
+        return living;
     }
 
     private String limited(String sql) {
@@ -147,6 +163,18 @@ final class JdbcNeighbours {
     private void warnOnce(Problem problem) {
         if (logged.add(problem.code())) {
             LOG.log(System.Logger.Level.WARNING, "node " + settings.node().name() + ": " + problem);
+        }
+    }
+
+    /** The id of a key in {@code highlander_key}, which never changes. It is computed here, so that a node with a URL needs no JDBC module. */
+    private static String idOf(Key key, Namespace namespace) {
+        Key normal = key.normal();
+        String text = (normal instanceof Key.Named ? namespace.name() : "") + '\0' + normal;
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("This Java runtime has no SHA-256, which every one must have.", e);
         }
     }
 }
