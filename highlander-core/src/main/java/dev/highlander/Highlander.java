@@ -295,7 +295,7 @@ public final class Highlander implements AutoCloseable {
         return OpenSingletons.find(key);
     }
 
-    /** Calls {@link #find(Key)} with the key of this text. A child's key is its id, unless another key was given. */
+    /** Calls {@link #find(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
     public static Optional<Singleton> find(String key) {
         return find(Key.of(key));
     }
@@ -310,7 +310,7 @@ public final class Highlander implements AutoCloseable {
         return runtime.locations().locate(Objects.requireNonNull(key, "key"));
     }
 
-    /** Calls {@link #locate(Key)} with the key of this text. A child's key is its id, unless another key was given. */
+    /** Calls {@link #locate(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
     public Locator locate(String key) {
         return locate(Key.of(key));
     }
@@ -327,7 +327,7 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Calls {@link #stepDown(Key)} with the key of this text. A child's key is its id, unless another key was given.
+     * Calls {@link #stepDown(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given.
      */
     public Handover stepDown(String key) throws InterruptedException {
         return stepDown(Key.of(key));
@@ -347,7 +347,7 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Calls {@link #move(Key, String)} with the key of this text. A child's key is its id, unless another key was
+     * Calls {@link #move(Key, String)} with {@code Key.of(key)}. A child's key is its id, unless another key was
      * given.
      */
     public Handover move(String key, String node) throws InterruptedException {
@@ -386,7 +386,7 @@ public final class Highlander implements AutoCloseable {
         return Requester.begin(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
     }
 
-    /** Calls {@link #pause(Key)} with the key of this text. A child's key is its id, unless another key was given. */
+    /** Calls {@link #pause(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
     public Compliance pause(String key) throws InterruptedException {
         return pause(Key.of(key));
     }
@@ -397,7 +397,7 @@ public final class Highlander implements AutoCloseable {
         return Requester.end(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
     }
 
-    /** Calls {@link #resume(Key)} with the key of this text. A child's key is its id, unless another key was given. */
+    /** Calls {@link #resume(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
     public Compliance resume(String key) throws InterruptedException {
         return resume(Key.of(key));
     }

@@ -43,7 +43,8 @@ public final class Trust {
     }
 
     public long deadBy() {
-        Sent sent = from; // read before the leap, so that a suspend between the two shortens the lease
+        // Read the field before time.leap(): a suspend between the two reads then shortens the lease.
+        Sent sent = from;
         long own = sent == null ? Long.MIN_VALUE : sent.deadBy(leaseNanos, time.leap());
         return shared == null ? own : Math.max(own, shared.deadBy());
     }

@@ -196,7 +196,7 @@ public final class ChildSpec {
         return with(changed -> changed.threads = factory);
     }
 
-    /** Returns a view of {@code time} whose forks are threads of this child. The starter of the child uses it. */
+    /** Wraps {@code time} so that it forks threads with this child's thread factory and class loader. */
     public Time threadsBy(Time time) {
         return ChildThreads.of(Objects.requireNonNull(time, "time"), settings.threads, settings.loader);
     }

@@ -36,7 +36,7 @@ interface Enclosures {
         return guard.start();
     }
 
-    /** The strongest kind of enclosure that the command does not notice. */
+    /** Returns control groups if this machine allows them, or else portable enclosures. The command notices neither kind. */
     static Enclosures strongest(Map<String, String> environment) {
         try {
             return ControlGroups.open();

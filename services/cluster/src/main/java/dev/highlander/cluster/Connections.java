@@ -45,7 +45,7 @@ final class Connections extends TCP {
     /** How long the last messages to or from a member that leaves may take. */
     private static final long LAST_MESSAGES_MILLIS = 500;
 
-    /** {@link Guests} does not count frames up to this size, because the buffers of their connection are larger. */
+    /** Frames up to this size don't count toward the memory limit of {@link Guests}, which already counts each connection's buffers. */
     private static final int SMALL_FRAME_BYTES = 8192;
 
     static {

@@ -32,7 +32,7 @@ final class Mailbox {
     private final Map<Peer, Other> others = new HashMap<>();
     private final List<Action> actions = new ArrayList<>();
 
-    /** Whether another member can read texts, and the texts that wait for its announcement. */
+    /** The state of another member. Texts for it are queued until it announces that it can read them. */
     private static final class Other {
         private boolean reads;
         private boolean isGreeted;

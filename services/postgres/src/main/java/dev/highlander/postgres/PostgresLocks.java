@@ -184,8 +184,8 @@ public final class PostgresLocks implements Locks {
     }
 
     /**
-     * The number of other processes that run keys wanted here and answer this node's challenges. This node learns at once
-     * when such a process dies. Zero unless this process {@linkplain Builder#listen listens}.
+     * The number of other processes whose death this node would notice at once. Each runs a singleton that this node claims, and
+     * answers its challenges. Zero unless this process {@linkplain Builder#listen listens}.
      */
     public int lifelines() {
         return session.answering();

@@ -123,7 +123,7 @@ final class TermConnection {
     /** {@code detached} tells whether calls may be made on another thread than their caller's. */
     static TermConnection of(Connection connection, Term term, boolean detached) {
         TermConnection tied = new TermConnection(connection, term, detached);
-        synchronized (tied) { // no cut before all watches are known
+        synchronized (tied) { // so that no other thread aborts the connection before all watches are registered
             Future<?> looks = WATCH.scheduleWithFixedDelay(tied::look, LOOK_MILLIS, LOOK_MILLIS, MILLISECONDS);
             tied.watches.add(() -> looks.cancel(false));
             tied.watches.add(term.onStop(why -> tied.look()));

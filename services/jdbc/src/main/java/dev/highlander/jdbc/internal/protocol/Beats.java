@@ -66,7 +66,7 @@ public final class Beats {
         seen.remove(run);
     }
 
-    /** Returns the time at which {@link #dead} finds the next run, unless that run's beat changes. */
+    /** Returns the next time at which a run will count as {@linkplain #dead dead}, if no further heartbeat arrives. */
     long nextDeadAt(long now) {
         return seen.values().stream()
                 .mapToLong(this::deadAt)

@@ -19,7 +19,7 @@ public enum Phase {
     /** The child may run. */
     STARTABLE,
     /**
-     * The lock is being given back. If its term has begun, the child has stopped, and the same statement sends {@code clean}.
+     * The lock is being released, and any child has stopped. If a term has begun, the unlock statement also sends {@code clean}.
      */
     UNLOCKING,
     /** The session has ended. The hold only waits for its claimant to release it. */

@@ -21,7 +21,7 @@ public final class ContainerUrl {
         return url.strip().toLowerCase(Locale.ROOT).startsWith(SCHEME);
     }
 
-    /** Reads the address of the container's server, and the log-in of its driver. */
+    /** Reads the server's address from {@code connection}, and the user and the password from {@code url}. */
     public static ParsedUrl read(String url, Connection connection) throws SQLException {
         Map<String, String> parameters = new HashMap<>();
         for (String pair : url.substring(url.indexOf('?') + 1).split("&", -1)) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGProperty;
 import org.postgresql.ds.common.BaseDataSource;
 
-/** Turns the settings of a data source into a URL of Postgres. It takes a connection only if the driver alone knows the address. */
+/** Turns the settings of a data source into a URL of Postgres. Connects only for a URL of Testcontainers, which hides the address. */
 public final class DataSourceSettings {
     private DataSourceSettings() {}
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Tells the forms of a connection string apart, and explains one that has no known form. */
 public final class DatabaseUrlParser {
-    /** The schemes of libpq. It also matches those of SQLAlchemy, which name a driver, and of GeoDjango. */
+    /** Matches the URL schemes of libpq, of SQLAlchemy (with a driver's name) and of GeoDjango. */
     private static final Pattern LIBPQ =
             Pattern.compile("(?:postgres|postgresql|postgis)(\\+[a-z0-9_]+)?://.*", Pattern.DOTALL);
 
