@@ -37,10 +37,13 @@ public interface Connector {
         /** Ends the session in an orderly way. */
         @Override
         public void close() throws SQLException {
-            if (connection.unwrap(PGConnection.class) instanceof Connection own) {
-                own.close();
+            try {
+                if (!connection.isClosed() && connection.unwrap(PGConnection.class) instanceof Connection own) {
+                    own.close();
+                }
+            } finally {
+                giveBack();
             }
-            giveBack();
         }
 
         /** Closes the socket without telling the server. */
