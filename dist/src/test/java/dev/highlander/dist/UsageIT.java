@@ -73,7 +73,7 @@ class UsageIT {
         run --key k --lease 999999999999h -- x             | 64  | Invalid value for option '--lease': The duration 999999999999h is longer than can be counted. Use less than 292 years.
         run --key k --grace 99999999999999999999s -- x     | 64  | Invalid value for option '--grace': The duration 99999999999999999999s is longer than can be counted.
         run --key k --connect-timeout 5 -- x               | 64  | Invalid value for option '--connect-timeout': The duration 5 has no unit. Write a whole number and a unit
-        run --key k -- x                                   | 64  | Nothing says where keys are kept. Give --postgres URL, set DATABASE_URL in the environment, or give --local
+        run --key k -- x                                   | 64  | Nothing says where keys are kept. Give --locks URL, set DATABASE_URL in the environment, or give --local
         status                                             | 64  | Nothing says where keys are kept.
         status --local --interval 1s                       | 64  | --interval is the time between the looks of --watch
         """)
