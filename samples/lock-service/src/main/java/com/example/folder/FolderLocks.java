@@ -36,8 +36,8 @@ final class FolderLocks implements Locks {
     private final Agenda thread = time.agenda("folder-locks");
     private final Conditions conditions = new Conditions(Condition.connecting());
     private final List<FolderClaim> claims = new CopyOnWriteArrayList<>();
-    private final CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
+    private boolean closing; // used on the thread only
 
     FolderLocks(Folder folder, Node node, Lease lease) {
         this.folder = folder;
@@ -86,7 +86,7 @@ final class FolderLocks implements Locks {
         }
         claims.removeIf(FolderClaim::isOver);
         conditions.become(condition, thread::execute);
-        if (unreleased.isDone() && claims.isEmpty()) {
+        if (closing && claims.isEmpty()) {
             thread.close();
             finished.complete(null);
         }
@@ -99,14 +99,16 @@ final class FolderLocks implements Locks {
             if (!isClosed()) {
                 conditions.become(Condition.closed(), thread::execute);
                 claims.forEach(Claim::withdraw);
-                thread.execute(() -> {
-                    unreleased.complete(claims.stream()
-                            .flatMap(claim -> claim.heldKey().stream())
-                            .toList());
-                    pollAll();
-                });
             }
         }
+        // Each call looks again, so that a second close waits for a hold that was released after the first.
+        CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
+        thread.execute(() -> {
+            closing = true;
+            unreleased.complete(
+                    claims.stream().flatMap(claim -> claim.heldKey().stream()).toList());
+            pollAll();
+        });
         Closing.await(finished, unreleased, lease);
     }
 
