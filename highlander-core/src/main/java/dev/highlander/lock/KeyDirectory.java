@@ -2,6 +2,7 @@ package dev.highlander.lock;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Lists the keys of a namespace that some node holds or waits for. Its methods block. */
 @FunctionalInterface
@@ -16,6 +17,32 @@ public interface KeyDirectory {
     /** A quicker {@link #read}, for a caller that polls. It may show a slow holder as silent instead of waiting for it. */
     default List<Entry> glance() throws InterruptedException {
         return read();
+    }
+
+    /**
+     * Asks the lock service for the names that it knows beyond those in {@link #read}. They tell a misspelt name from a
+     * node that is down, and show who has not answered a request. The default knows none.
+     *
+     * @throws LocksUnavailableException if the lock service can't be asked
+     */
+    default Roster roster() throws InterruptedException {
+        return new Roster(Optional.empty(), Set.of(), Set.of());
+    }
+
+    /**
+     * The names in a namespace.
+     *
+     * @param connected the name of each node that is connected now, even if it is frozen or claims nothing; absent if the lock
+     *     service does not know them. A name is repeated for each process that has it
+     * @param nodes the nodes that stored terms name
+     * @param keys the keys that stored terms name
+     */
+    record Roster(Optional<List<String>> connected, Set<String> nodes, Set<Key> keys) {
+        public Roster {
+            connected = connected.map(List::copyOf);
+            nodes = Set.copyOf(nodes);
+            keys = Set.copyOf(keys);
+        }
     }
 
     /** How a key is held. */

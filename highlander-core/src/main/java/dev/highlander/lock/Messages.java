@@ -1,5 +1,9 @@
 package dev.highlander.lock;
 
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
@@ -27,4 +31,22 @@ public interface Messages {
      * @return the subscription; close it to stop listening
      */
     Subscription listen(Consumer<String> listener);
+
+    /**
+     * How long a healthy node may take to answer a text. Empty by default: requests then wait five seconds for answers.
+     *
+     * <p>If this time is known and the service stores no {@link Notes}, a node that has connected starts no child until
+     * another node has told it the pauses, or until this time has passed.
+     */
+    default Optional<Duration> answerTime() {
+        return Optional.empty();
+    }
+
+    /**
+     * Finds the login that sent the text which the calling listener is handling, such as "the role anna". Empty by default,
+     * and if it is unknown. Call this only within a listener, and only for rare texts, because it may cost a query.
+     */
+    default CompletionStage<Optional<String>> sender() {
+        return CompletableFuture.completedStage(Optional.empty());
+    }
 }

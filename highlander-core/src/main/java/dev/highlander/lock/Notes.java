@@ -1,6 +1,8 @@
 package dev.highlander.lock;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -15,6 +17,38 @@ public interface Notes {
      * @throws IllegalArgumentException if {@code id} or {@code text} breaks these rules
      */
     CompletionStage<Boolean> keep(String id, String text);
+
+    /**
+     * Like {@link #keep}, but only if the note is still {@code expected}. An empty text stands for no note. Of several
+     * callers that expect the same text, at most one succeeds.
+     *
+     * <p>The default does not compare, so the last of several concurrent writers wins.
+     *
+     * @return false if the note is another one; completes with a {@link LocksUnavailableException} that names a remedy if
+     *     the note can't be written, or if that is uncertain
+     */
+    default CompletionStage<Boolean> replace(String id, String expected, String text) {
+        return keep(id, text).thenApply(kept -> {
+            if (!kept) {
+                throw new LocksUnavailableException(
+                        "The lock service has not stored the note. Give this program the right to write there.", null);
+            }
+            return true;
+        });
+    }
+
+    /**
+     * Reads all notes, by their ids. The result includes every write that had completed before this call. A service that
+     * overrides this method passes the notes to all {@linkplain #listen listeners} first, in the order of its reads.
+     *
+     * @return empty if the service has no place for notes; completes with a {@link LocksUnavailableException} that names a
+     *     remedy if they can't be read. Notes that can't be read never count as absent
+     */
+    default CompletionStage<Optional<Map<String, String>>> load() {
+        CompletableFuture<Optional<Map<String, String>>> loaded = new CompletableFuture<>();
+        Subscription subscription = listen(notes -> loaded.complete(Optional.of(notes)));
+        return loaded.whenComplete((notes, failure) -> subscription.close());
+    }
 
     /**
      * Calls {@code listener} with all notes, by their ids: now, and after each outage. Claims that are made after this

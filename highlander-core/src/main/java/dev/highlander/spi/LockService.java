@@ -67,6 +67,14 @@ public interface LockService {
     }
 
     /**
+     * Whether sending a text takes the same kind of right as storing a note. If so, all drains and pauses are in the notes,
+     * and a visitor reads the status without asking the nodes.
+     */
+    default boolean guardsTextsLikeNotes() {
+        return false;
+    }
+
+    /**
      * Lists the keys for a visitor. One directory may be read many times.
      *
      * <p>Reading throws {@link UnsupportedOperationException} if the nodes have no {@link Locks#keyDirectory()}.

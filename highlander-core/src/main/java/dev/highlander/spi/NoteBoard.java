@@ -4,6 +4,7 @@ import dev.highlander.lock.Listeners;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -11,25 +12,80 @@ import java.util.function.Consumer;
 
 /** The notes of a lock service. This class checks notes and keeps the listeners; the service stores the notes. */
 public final class NoteBoard implements Notes {
-    private final BiFunction<String, String, CompletionStage<Boolean>> keeper;
+    private final Store store;
     private final Runnable whenHeard;
     private final Listeners<Map<String, String>> listeners = new Listeners<>();
 
+    /** The methods of {@link Notes} that a lock service implements, with checked arguments. All return at once, on any thread. */
+    public interface Store {
+        /** See {@link Notes#keep}. */
+        CompletionStage<Boolean> keep(String id, String text);
+
+        /** See {@link Notes#replace}. */
+        CompletionStage<Boolean> replace(String id, String expected, String text);
+
+        /** See {@link Notes#load}. Call {@link NoteBoard#read} with the notes before the result completes. */
+        CompletionStage<Optional<Map<String, String>>> load();
+    }
+
     /**
-     * {@code keeper} stores a text under its id. {@code whenHeard} runs when a listener is added. The service must then call
-     * {@link #read} before it grants any later claim. Both callbacks may run on any thread, and must return at once.
+     * {@code whenHeard} runs when a listener is added, on any thread, and must return at once. The service must then call
+     * {@link #read} before it grants any later claim.
      */
-    public NoteBoard(BiFunction<String, String, CompletionStage<Boolean>> keeper, Runnable whenHeard) {
-        this.keeper = keeper;
+    public NoteBoard(Store store, Runnable whenHeard) {
+        this.store = store;
         this.whenHeard = whenHeard;
+    }
+
+    /** Makes the board of a service that can't compare notes. */
+    public NoteBoard(BiFunction<String, String, CompletionStage<Boolean>> keeper, Runnable whenHeard) {
+        this.whenHeard = whenHeard;
+        this.store = new Store() {
+            @Override
+            public CompletionStage<Boolean> keep(String id, String text) {
+                return keeper.apply(id, text);
+            }
+
+            @Override
+            public CompletionStage<Boolean> replace(String id, String expected, String text) {
+                return NoteBoard.this.replaceBlindly(id, expected, text);
+            }
+
+            @Override
+            public CompletionStage<Optional<Map<String, String>>> load() {
+                return NoteBoard.this.loadByListening();
+            }
+        };
+    }
+
+    private CompletionStage<Boolean> replaceBlindly(String id, String expected, String text) {
+        return Notes.super.replace(id, expected, text);
+    }
+
+    private CompletionStage<Optional<Map<String, String>>> loadByListening() {
+        return Notes.super.load();
     }
 
     @Override
     public CompletionStage<Boolean> keep(String id, String text) {
+        return store.keep(UUID.fromString(id).toString(), checked(text));
+    }
+
+    @Override
+    public CompletionStage<Boolean> replace(String id, String expected, String text) {
+        return store.replace(UUID.fromString(id).toString(), expected, checked(text));
+    }
+
+    private static String checked(String text) {
         if (!text.isEmpty()) {
             MessageBoard.check(text);
         }
-        return keeper.apply(UUID.fromString(id).toString(), text);
+        return text;
+    }
+
+    @Override
+    public CompletionStage<Optional<Map<String, String>>> load() {
+        return store.load();
     }
 
     @Override
