@@ -270,6 +270,7 @@ public final class ClusterBuilder {
         Supplier<List<Protocol>> own = transport;
         Function<ClusterSession, List<Protocol>> made = own == null ? tcp(address) : session -> own.get();
         boolean byNames = !names.isEmpty();
+        String channelName = MemberNames.ofChannel(named.name(), namespace);
         return new ClusterLocks(
                 named,
                 namespace,
@@ -286,7 +287,7 @@ public final class ClusterBuilder {
                     if (below.get(0) instanceof Connections connections) {
                         connections.answering(new StatusFormat(cluster, seal), session);
                     }
-                    JChannel joined = Stack.channel(named.name(), below, seal, bounds.timings(), session::alarm);
+                    JChannel joined = Stack.channel(channelName, below, seal, bounds.timings(), session::alarm);
                     return new Link(joined, joined, cluster, session);
                 });
     }
@@ -317,7 +318,7 @@ public final class ClusterBuilder {
      */
     public KeyDirectory keyDirectory(String cluster) {
         StatusFormat format = formatOutside(cluster);
-        return () -> read(cluster, namespace, format, askedOutside(), PATIENCE);
+        return new RemoteDirectory(namespace, () -> format, this::askedOutside, PATIENCE);
     }
 
     /**
@@ -330,19 +331,15 @@ public final class ClusterBuilder {
      */
     @Deprecated(since = "0.3.0")
     public List<KeyStatus> directory(String cluster, Duration patience) {
-        return read(cluster, namespace, formatOutside(cluster), askedOutside(), patience).stream()
-                .map(entry -> new KeyStatus(
-                        entry.key(),
-                        entry.holder(),
-                        KeyStatus.State.valueOf(entry.state().name()),
-                        entry.waiting().orElseThrow()))
-                .toList();
-    }
-
-    private static List<KeyDirectory.Entry> read(
-            String cluster, Namespace namespace, StatusFormat format, List<HostPort> first, Duration patience) {
-        return new ClusterDirectory(cluster, namespace, member -> StatusClient.status(member, format, patience))
-                .read(first);
+        StatusFormat format = formatOutside(cluster);
+        return new RemoteDirectory(namespace, () -> format, this::askedOutside, patience)
+                .read().stream()
+                        .map(entry -> new KeyStatus(
+                                entry.key(),
+                                entry.holder(),
+                                KeyStatus.State.valueOf(entry.state().name()),
+                                entry.waiting().orElseThrow()))
+                        .toList();
     }
 
     /** A member asks itself first, because it knows the addresses of all others. Returns null if it has no TCP port. */
@@ -350,14 +347,12 @@ public final class ClusterBuilder {
         if (transport != null) {
             return null;
         }
-        Namespace of = namespace;
         String shared = secret;
         List<HostPort> own = bind == null ? FIRST.andNext(PORTS) : List.of(bind);
-        return () -> read(
-                cluster,
-                of,
-                format(cluster, shared),
-                own.stream().map(HostPort::numeric).toList(),
+        return new RemoteDirectory(
+                namespace,
+                () -> format(cluster, shared),
+                () -> own.stream().map(HostPort::numeric).toList(),
                 PATIENCE);
     }
 

@@ -4,11 +4,13 @@ import dev.highlander.cluster.ClusterMessage.ReportedTerm;
 import dev.highlander.cluster.ClusterMessage.Stage;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.KeyDirectory.Roster;
 import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.lock.Namespace;
 import dev.highlander.time.Time;
 import java.net.ConnectException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +35,7 @@ final class ClusterDirectory {
 
     private final String cluster;
     private final Namespace namespace;
-    private final Asking asking;
+    private final Asking<StatusFormat.Answer> asking;
     private final Map<HostPort, StatusFormat.Answer> answers = new LinkedHashMap<>();
     private final Map<HostPort, String> silent = new LinkedHashMap<>();
 
@@ -41,11 +43,11 @@ final class ClusterDirectory {
     private record Found(ClusterKey key, Optional<Holder> holder, State state) {}
 
     /** Asks one member, and blocks. */
-    interface Asking {
-        StatusFormat.Answer ask(HostPort member) throws Exception;
+    interface Asking<A> {
+        A ask(HostPort member) throws Exception;
     }
 
-    ClusterDirectory(String cluster, Namespace namespace, Asking asking) {
+    ClusterDirectory(String cluster, Namespace namespace, Asking<StatusFormat.Answer> asking) {
         this.cluster = cluster;
         this.namespace = namespace;
         this.asking = asking;
@@ -55,7 +57,7 @@ final class ClusterDirectory {
     List<Entry> read(List<HostPort> first) {
         Set<HostPort> known = new HashSet<>(first);
         for (List<HostPort> next = List.copyOf(known); !next.isEmpty(); ) {
-            ask(next);
+            answers.putAll(ask(next, asking));
             next = answers.values().stream()
                     .flatMap(answer -> answer.members().stream())
                     .map(member -> HostPort.parse("member", member))
@@ -63,26 +65,40 @@ final class ClusterDirectory {
                     .toList();
         }
         if (answers.isEmpty()) {
-            throw new UnavailableException("No member of the cluster " + cluster + " answers: "
-                    + silent.entrySet().stream()
-                            .map(each -> each.getKey() + " " + each.getValue())
-                            .collect(Collectors.joining(", "))
-                    + ". Give the peers that its nodes have, its name, and its secret if it has one.");
+            throw noMemberAnswers();
         }
         return statuses();
     }
 
-    /** Asks these members at the same time. */
-    private void ask(List<HostPort> some) {
-        Map<HostPort, FutureTask<StatusFormat.Answer>> asked = new LinkedHashMap<>();
+    /** Asks the members at {@code first} for the names in their views, which differ during a split. */
+    Roster roster(List<HostPort> first, Asking<List<String>> forNames) {
+        Collection<List<String>> views = ask(first, forNames).values();
+        if (views.isEmpty()) {
+            throw noMemberAnswers();
+        }
+        return new Roster(MemberNames.in(namespace, views.stream().flatMap(List::stream)), Set.of(), Set.of());
+    }
+
+    private UnavailableException noMemberAnswers() {
+        return new UnavailableException("No member of the cluster " + cluster + " answers: "
+                + silent.entrySet().stream()
+                        .map(each -> each.getKey() + " " + each.getValue())
+                        .collect(Collectors.joining(", "))
+                + ". Give the peers that its nodes have, its name, and its secret if it has one.");
+    }
+
+    /** Asks these members at the same time, and records the silent ones. */
+    private <A> Map<HostPort, A> ask(List<HostPort> some, Asking<A> question) {
+        Map<HostPort, A> heard = new LinkedHashMap<>();
+        Map<HostPort, FutureTask<A>> asked = new LinkedHashMap<>();
         for (HostPort member : some) {
-            FutureTask<StatusFormat.Answer> task = new FutureTask<>(() -> asking.ask(member));
+            FutureTask<A> task = new FutureTask<>(() -> question.ask(member));
             var unused = Time.system().fork("highlander-asks " + member, task);
             asked.put(member, task);
         }
         asked.forEach((member, task) -> {
             try {
-                answers.put(member, task.get());
+                heard.put(member, task.get());
             } catch (ExecutionException e) {
                 silent.put(member, e.getCause() instanceof ConnectException ? "refuses" : "does not answer");
             } catch (InterruptedException e) {
@@ -90,6 +106,7 @@ final class ClusterDirectory {
                 throw new UnavailableException("Interrupted while the cluster was asked.");
             }
         });
+        return heard;
     }
 
     private List<Entry> statuses() {

@@ -29,7 +29,7 @@ public final class ClusterMessages {
     private final Duration patience;
     private final UUID visitor = UUID.randomUUID();
     private final BlockingQueue<String> waiting = new LinkedBlockingQueue<>();
-    private final MessageBoard board = new MessageBoard(waiting::add);
+    private final MessageBoard board = new MessageBoard(waiting::add, () -> {}, Mailbox.ANSWER_TIME);
     private int asked;
     private volatile boolean over;
 

@@ -45,7 +45,7 @@ final class ClusterSession {
     /** These listeners get the number of members of each new view. */
     final Listeners<Integer> memberships = new Listeners<>();
 
-    final MessageBoard messages = new MessageBoard(this::say);
+    final MessageBoard messages = new MessageBoard(this::say, () -> {}, Mailbox.ANSWER_TIME);
 
     private final ClusterSettings settings;
     private final Namespace namespace;

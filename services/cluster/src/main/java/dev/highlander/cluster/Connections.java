@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -120,7 +121,9 @@ final class Connections extends TCP {
         try {
             StatusFormat.Question question = form.readQuestion(frame, offset, length);
             UUID id = question.id();
-            if (question.visit().isPresent()) {
+            if (question.visit().equals(Optional.of(MemberNames.QUESTION))) {
+                answer(sender, form.writeAnswer(id, MemberNames.answer(members)));
+            } else if (question.visit().isPresent()) {
                 answering.visited(question.visit().get(), texts -> answer(sender, form.writeAnswer(id, texts)));
             } else {
                 answering.asked(

@@ -4,6 +4,7 @@ import dev.highlander.cluster.ClusterMessage.Ask;
 import dev.highlander.cluster.ClusterMessage.Said;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,10 +21,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class Mailbox {
     static final long ANNOUNCEMENT = -1;
+    /** How long a healthy member may take to answer a text. */
+    static final Duration ANSWER_TIME = Duration.ofSeconds(1);
 
     private static final ClusterKey ANNOUNCED = new ClusterKey("highlander", Key.of("texts"));
-    /** The time after which a member that does not answer gets another announcement. */
-    private static final long AGAIN_NANOS = 5_000_000_000L;
+    /**
+     * The time after which a text repeats an unanswered announcement. A member drops one that arrives before its own view, so this
+     * is a fraction of {@link #ANSWER_TIME}.
+     */
+    private static final long AGAIN_NANOS = 200_000_000L;
+    /** Texts that have waited this long are dropped. */
+    private static final long STALE_NANOS = 5_000_000_000L;
     /** An announcement within this time after this node's own counts as the answer to it, and is not answered. */
     private static final long CROSSING_NANOS = 1_000_000_000L;
 
@@ -37,6 +45,7 @@ final class Mailbox {
         private boolean reads;
         private boolean isGreeted;
         private long greetedAt;
+        private long waitingSince;
         private final List<Said> waiting = new ArrayList<>();
     }
 
@@ -50,8 +59,11 @@ final class Mailbox {
                 continue;
             }
             if (!other.isGreeted || now - other.greetedAt >= AGAIN_NANOS) {
-                other.waiting.clear(); // the waiting texts are too old by now
                 greet(each, other, view, now);
+            }
+            if (other.waiting.isEmpty() || now - other.waitingSince >= STALE_NANOS) {
+                other.waiting.clear();
+                other.waitingSince = now;
             }
             if (other.waiting.size() < MOST_WAITING) {
                 other.waiting.add(said);
@@ -71,6 +83,7 @@ final class Mailbox {
         if (message instanceof Said said) {
             if (isMember) {
                 actions.add(new Action.Told(said.namespace(), said.text()));
+                reads(from); // Its announcement may have come before the view.
             }
             return true;
         }
@@ -79,14 +92,20 @@ final class Mailbox {
         }
         if (view != null && isMember) {
             Other other = others.computeIfAbsent(from, peer -> new Other());
-            other.reads = true;
             if (!other.isGreeted || now - other.greetedAt >= CROSSING_NANOS) {
                 greet(from, other, view, now);
             }
-            other.waiting.forEach(said -> actions.add(new Action.Send(from, said)));
-            other.waiting.clear();
+            reads(from);
         }
         return true;
+    }
+
+    /** Records that a member can read texts, and sends it the waiting ones. */
+    private void reads(Peer member) {
+        Other other = others.computeIfAbsent(member, peer -> new Other());
+        other.reads = true;
+        other.waiting.forEach(said -> actions.add(new Action.Send(member, said)));
+        other.waiting.clear();
     }
 
     /** Forgets the members that have left. */

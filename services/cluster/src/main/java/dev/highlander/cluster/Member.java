@@ -242,9 +242,14 @@ final class Member {
             become(Optional.of(Problems.noQuorum(next.size(), settings.quorum())));
         } else if (next.size() > settings.mostMembers()) {
             become(Optional.of(Problems.tooManyMembers(next.size(), settings.quorum())));
-        } else {
+        } else if (!isRefused()) {
             become(Optional.empty());
         }
+    }
+
+    /** A refusal outlasts its view, until a coordinator confirms a report. */
+    private boolean isRefused() {
+        return trouble.filter(Problems::isAboutSettings).isPresent();
     }
 
     private void leave(Loss why) {
@@ -348,6 +353,9 @@ final class Member {
         ClusterView present = view;
         if (present == null) {
             return;
+        }
+        if (isRefused()) {
+            become(Optional.empty());
         }
         if (confirms.open()) {
             opened(present);

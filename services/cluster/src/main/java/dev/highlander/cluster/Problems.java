@@ -13,6 +13,8 @@ final class Problems {
     static final String CANNOT_JOIN = "CANNOT_JOIN";
     static final String LEFT = "LEFT";
     static final String TWO_HOLDERS = "TWO_HOLDERS";
+    private static final String LEASE_DIFFERS = "LEASE_DIFFERS";
+    private static final String QUORUM_DIFFERS = "QUORUM_DIFFERS";
 
     private Problems() {}
 
@@ -50,13 +52,17 @@ final class Problems {
     static Problem settingsDiffer(Who own, Who coordinator) {
         boolean lease = own.leaseMillis() != coordinator.leaseMillis();
         return new Problem(
-                lease ? "LEASE_DIFFERS" : "QUORUM_DIFFERS",
+                lease ? LEASE_DIFFERS : QUORUM_DIFFERS,
                 "The node " + coordinator.node() + ", which keeps the registry of this cluster, has "
                         + (lease
                                 ? "a lease of " + coordinator.leaseMillis() + " ms, and this node one of "
                                         + own.leaseMillis() + " ms."
                                 : quorum(coordinator.quorum()) + ", and this node " + quorum(own.quorum()) + "."),
                 "Give all nodes of a cluster the same " + (lease ? "lease." : "quorum."));
+    }
+
+    static boolean isAboutSettings(Problem problem) {
+        return problem.code().equals(LEASE_DIFFERS) || problem.code().equals(QUORUM_DIFFERS);
     }
 
     private static String quorum(int quorum) {

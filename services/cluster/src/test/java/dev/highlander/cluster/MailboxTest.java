@@ -69,7 +69,7 @@ class MailboxTest {
             now += SECOND / 100;
         }
 
-        assertThat(toOld).hasSize(2).allMatch(message -> message instanceof Ask);
+        assertThat(toOld).hasSize(50).allMatch(message -> message instanceof Ask);
         for (ClusterMessage each : toOld) {
             byte[] bytes = WireFormat.write(each);
             assertThat(WireFormat.read(bytes, 0, bytes.length)).isEqualTo(each);

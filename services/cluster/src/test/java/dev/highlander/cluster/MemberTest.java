@@ -389,9 +389,6 @@ class MemberTest {
                             .orElseThrow()
                             .code())
                     .isEqualTo("LEASE_DIFFERS");
-            install(1, view(6, C, B));
-            assertThat(only(out, Action.Trouble.class).findFirst().orElseThrow().problem())
-                    .isEmpty();
         }
 
         @Test

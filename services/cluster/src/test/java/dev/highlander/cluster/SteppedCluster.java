@@ -23,6 +23,7 @@ abstract class SteppedCluster {
     final Map<Peer, List<Event>> inbox = new HashMap<>();
 
     final List<String> events = new ArrayList<>();
+    final List<String> texts = new ArrayList<>();
     double now;
     /** The problem of each node that has one. */
     final Map<Peer, String> problems = new HashMap<>();
@@ -81,6 +82,8 @@ abstract class SteppedCluster {
             events.add(peer.low() + " runs " + granted.key().key());
         } else if (action instanceof Action.Lost) {
             events.add(peer.low() + " lost it");
+        } else if (action instanceof Action.Told told) {
+            texts.add(peer.low() + " hears " + told.text());
         } else if (action instanceof Action.Trouble trouble) {
             problems.compute(
                     peer, (same, before) -> trouble.problem().map(Problem::code).orElse(null));
