@@ -49,7 +49,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 public @interface ClusterSingleton {
     /**
      * The key. It must be the same on all instances, and in all versions of the application that run side by side. {@link
-     * dev.highlander.lock.Key#parse} reads it. May have {@code ${placeholders}}.
+     * dev.highlander.lock.Key#parse} reads it. May have {@code ${placeholders}}, and {@code #{expressions}} if it begins with
+     * one. Otherwise an expression is refused, because earlier versions take it as text.
      */
     String value();
 
@@ -60,14 +61,14 @@ public @interface ClusterSingleton {
      * How long an orderly stop may take, such as {@code 30s} or {@code 0s}. After that, the singleton is interrupted again and
      * counts as stuck. The default is five seconds. A run of a {@code @Scheduled} method may finish within this time before it
      * is interrupted. For such a method, the default is {@code spring.lifecycle.timeout-per-shutdown-phase}. May have
-     * {@code ${placeholders}}.
+     * {@code ${placeholders}} and {@code #{expressions}}.
      */
     String grace() default "";
 
     /**
      * How long a method may go without calling {@link dev.highlander.Term#progress}, such as {@code 1m}. After that, it is
      * stopped as failed. The method needs a {@link dev.highlander.Term} parameter. By default, progress is not watched. May
-     * have {@code ${placeholders}}.
+     * have {@code ${placeholders}} and {@code #{expressions}}.
      */
     String expectProgress() default "";
 
@@ -79,7 +80,7 @@ public @interface ClusterSingleton {
 
     /**
      * The instances that should run the singleton: see {@link dev.highlander.Highlander#preferredNodes}. Each entry may have
-     * {@code ${placeholders}}, and several names separated by commas.
+     * {@code ${placeholders}}, {@code #{expressions}}, and several names separated by commas.
      */
     String[] preferredNodes() default {};
 

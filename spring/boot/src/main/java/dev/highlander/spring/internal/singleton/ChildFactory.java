@@ -21,12 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
@@ -42,11 +40,13 @@ final class ChildFactory {
     private final ConfigurableListableBeanFactory beans;
     private final Highlander highlander;
     private final Duration patienceOfSpring;
+    private final AttributeValues values;
 
     ChildFactory(ConfigurableListableBeanFactory beans, Highlander highlander, Duration patienceOfSpring) {
         this.beans = beans;
         this.highlander = highlander;
         this.patienceOfSpring = patienceOfSpring;
+        this.values = new AttributeValues(beans);
     }
 
     SingletonBean ofBean(String name, String origin, @Nullable ClusterSingleton annotation) {
@@ -56,7 +56,13 @@ final class ChildFactory {
                 ChildSpec spec = (ChildSpec) bean;
                 return new SingletonBean(Key.of(spec.id()), spec, origin, name, List.of(), List.of());
             }
-            Key key = Key.parse(text(annotation.value()));
+            Key key = values.key(annotation.value(), origin);
+            if (annotation.catchUp()) {
+                LOG.log(
+                        Level.WARNING,
+                        "{0} has catchUp = true, which has no effect without a @Scheduled method. Remove catchUp.",
+                        origin);
+            }
             if (bean instanceof ChildSpec spec) {
                 if (saysMoreThanTheKey(annotation)) {
                     throw SingletonProblems.overruled(origin);
@@ -134,7 +140,7 @@ final class ChildFactory {
         warnOfTransactions(origin, bean, method);
         Method invocable = invocable(method, bean, origin);
         try {
-            Key key = Key.parse(text(annotation.value()));
+            Key key = values.key(annotation.value(), origin);
             ChildSpec child = isHandedTerm(method)
                     ? highlander.task(key.toString(), term -> Beans.call(invocable, bean, term))
                     : ChildSpec.task(key.toString(), () -> Beans.call(invocable, bean));
@@ -186,7 +192,7 @@ final class ChildFactory {
                 LOG.log(Level.INFO, "{0} does not run on this instance, because its schedule is off.", origin);
                 return Optional.empty();
             }
-            Key key = Key.parse(text(annotation.value()));
+            Key key = values.key(annotation.value(), origin);
             ChildSpec child = highlander.child(key.toString(), schedule).shutdown(shutdown(patienceOfSpring));
             return Optional.of(singleton(annotation, key, with(annotation, child), origin, name));
         } catch (IllegalArgumentException | IllegalStateException e) {
@@ -233,33 +239,24 @@ final class ChildFactory {
 
     private SingletonBean singleton(ClusterSingleton annotation, Key key, ChildSpec child, String origin, String bean) {
         return new SingletonBean(
-                key, child, origin, bean, names(annotation.preferredNodes()), names(annotation.avoidedNodes()));
-    }
-
-    private List<String> names(String[] withPlaceholders) {
-        return Stream.of(withPlaceholders)
-                .flatMap(each -> Stream.of(text(each).split(",")))
-                .map(String::strip)
-                .filter(name -> !name.isEmpty())
-                .toList();
+                key,
+                child,
+                origin,
+                bean,
+                values.names(annotation.preferredNodes()),
+                values.names(annotation.avoidedNodes()));
     }
 
     private ChildSpec with(ClusterSingleton annotation, ChildSpec child) {
-        ChildSpec result = child;
-        String grace = text(annotation.grace());
-        if (!grace.isBlank()) {
-            result = result.shutdown(shutdown(DurationStyle.detectAndParse(grace)));
-        }
-        String progress = text(annotation.expectProgress());
-        return progress.isBlank() ? result : result.expectProgress(DurationStyle.detectAndParse(progress));
+        ChildSpec withGrace = values.duration(annotation.grace())
+                .map(grace -> child.shutdown(shutdown(grace)))
+                .orElse(child);
+        return values.duration(annotation.expectProgress())
+                .map(withGrace::expectProgress)
+                .orElse(withGrace);
     }
 
     private static Shutdown shutdown(Duration grace) {
         return grace.isZero() ? Shutdown.kill() : Shutdown.grace(grace);
-    }
-
-    private String text(String withPlaceholders) {
-        String resolved = beans.resolveEmbeddedValue(withPlaceholders);
-        return resolved == null ? "" : resolved;
     }
 }

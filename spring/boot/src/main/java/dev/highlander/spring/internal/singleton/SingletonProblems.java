@@ -14,6 +14,22 @@ final class SingletonProblems {
                 "Give each a key of its own.");
     }
 
+    static SetupException expressionInKey(String origin, String key) {
+        return problem(
+                origin + " has the key \"" + key + "\", with an expression after its start. Highlander 0.2.0 takes that"
+                        + " expression as text, so its value would be another key, and a rolling deployment would run two copies.",
+                "Use a ${placeholder}, or begin the key with the expression, as in #{'report-' + @settings.region}. Stop all"
+                        + " instances with the old key before you start one with the new key. To keep the old key, which is the"
+                        + " same text everywhere, write \\#{ instead of #{.");
+    }
+
+    static SetupException placeholderInKey(String origin, String key) {
+        return problem(
+                origin + " has the key \"" + key + "\", which has a placeholder without a value.",
+                "Set that property, or give it a default, as in ${region:eu}. If instances already run with this key, stop them"
+                        + " first, or keep their key by writing \\${ instead of ${.");
+    }
+
     static SetupException nothingToRun(String origin, String type) {
         return problem(
                 origin + " is a @ClusterSingleton, and its type, " + type + ", has nothing to run.",

@@ -1,0 +1,93 @@
+package dev.highlander.spring.internal.singleton;
+
+import dev.highlander.lock.Key;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.SetupException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanExpressionException;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.beans.factory.config.BeanExpressionResolver;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Reads the attributes of {@link ClusterSingleton}, with their placeholders and expressions. All methods throw {@link
+ * IllegalArgumentException} for a text that they can't read.
+ */
+final class AttributeValues {
+    private static final String EXPRESSION = "#{";
+    private static final Pattern UNESCAPED_EXPRESSION = Pattern.compile("(?<!\\\\)#\\{");
+
+    private final ConfigurableListableBeanFactory beans;
+
+    AttributeValues(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /**
+     * Evaluates a key only if it begins with an expression, because no earlier version starts with such a key. Versions up to
+     * 0.2.0 take a later expression as text. Their instances would hold another key, and run a second copy.
+     *
+     * @throws SetupException if the key has a later expression, or a placeholder without a value
+     */
+    Key key(String attribute, String origin) {
+        String text = withProperties(attribute);
+        if (text.contains("${") && !attribute.contains("\\${")) {
+            throw SingletonProblems.placeholderInKey(origin, text);
+        }
+        if (text.startsWith(EXPRESSION)) {
+            return Key.parse(evaluated(text));
+        }
+        if (UNESCAPED_EXPRESSION.matcher(text).find()) {
+            throw SingletonProblems.expressionInKey(origin, text);
+        }
+        return Key.parse(text.replace("\\" + EXPRESSION, EXPRESSION));
+    }
+
+    /** Empty if the attribute is blank. */
+    Optional<Duration> duration(String attribute) {
+        return Optional.of(evaluated(withProperties(attribute)))
+                .filter(text -> !text.isBlank())
+                .map(DurationStyle::detectAndParse);
+    }
+
+    List<String> names(String[] attribute) {
+        return Stream.of(attribute)
+                .flatMap(each -> Stream.of(evaluated(withProperties(each)).split(",")))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+
+    private String withProperties(String text) {
+        return Objects.toString(beans.resolveEmbeddedValue(text), "");
+    }
+
+    /** Joins the elements of a collection or an array with commas. */
+    private String evaluated(String text) {
+        BeanExpressionResolver expressions = beans.getBeanExpressionResolver();
+        try {
+            Object value =
+                    expressions == null ? text : expressions.evaluate(text, new BeanExpressionContext(beans, null));
+            if (value instanceof Collection<?> several) {
+                return StringUtils.collectionToCommaDelimitedString(several);
+            }
+            return value instanceof Object[] several
+                    ? StringUtils.arrayToCommaDelimitedString(several)
+                    : Objects.toString(value, "");
+        } catch (BeanExpressionException e) {
+            throw new IllegalArgumentException(
+                    "The expression \"" + text + "\" failed: "
+                            + NestedExceptionUtils.getMostSpecificCause(e).getMessage() + ".",
+                    e);
+        }
+    }
+}
