@@ -80,6 +80,11 @@
       <artifactId>spring-context</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-web</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- An annotation of Boot's own classes has it, and javac warns where it can't read that. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -139,11 +144,6 @@
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
-      <artifactId>spring-web</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
       <artifactId>spring-webflux</artifactId>
       <scope>test</scope>
     </dependency>
@@ -182,8 +182,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- It needs Spring Framework 7. -->
+          <!-- They need Spring Framework 7. -->
           <testExcludes>
+            <testExclude>**/ImportedServicesTest.java</testExclude>
             <testExclude>**/RetryableAfterLossTest.java</testExclude>
           </testExcludes>
         </configuration>

@@ -7,12 +7,8 @@ import dev.highlander.lock.Lease;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.util.ClassUtils;
 
 /** No class is loaded that needs one which the application does not have. */
 class AbsentClassesTest {
@@ -57,19 +53,10 @@ class AbsentClassesTest {
     }
 
     private static ApplicationContextRunner boot(String... absent) {
-        return new ApplicationContextRunner()
+        return Fakes.complete()
                 .withClassLoader(new FilteredClassLoader(absent))
                 .withBean(
                         FakeLocks.class,
-                        () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic())
-                .withConfiguration(AutoConfigurations.of(ours()));
-    }
-
-    /** All auto-configurations of Highlander that are on the class path of this test. */
-    private static Class<?>[] ours() {
-        return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                .filter(name -> name.startsWith("dev.highlander."))
-                .map(name -> ClassUtils.resolveClassName(name, null))
-                .toArray(Class<?>[]::new);
+                        () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic());
     }
 }

@@ -3,8 +3,12 @@ package dev.highlander.spring;
 import dev.highlander.lock.Lease;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.util.List;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.util.ClassUtils;
 
 /** Applications on fake locks that go by the real clock. */
 public final class Fakes {
@@ -17,6 +21,17 @@ public final class Fakes {
 
     public static ApplicationContextRunner on(FakeLocks locks) {
         return plain().withBean(FakeLocks.class, () -> locks);
+    }
+
+    /** With all auto-configurations of Highlander on this line of Boot, and those of Boot that have these simple names. */
+    public static ApplicationContextRunner complete(String... ofBoot) {
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                                .filter(name -> name.startsWith("dev.highlander.")
+                                        || List.of(ofBoot).contains(ClassUtils.getShortName(name)))
+                                .map(name -> ClassUtils.resolveClassName(name, null))
+                                .toArray(Class<?>[]::new)));
     }
 
     /** With whatever locks it is configured for. */

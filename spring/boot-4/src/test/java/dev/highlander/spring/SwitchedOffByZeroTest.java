@@ -9,28 +9,15 @@ import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.util.ClassUtils;
 
 /**
  * An instance with {@code HIGHLANDER_ENABLED=0} once ran the singletons of production, because only the text {@code false} switched
  * them off.
  */
 class SwitchedOffByZeroTest {
-    private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withBean(FakeLocks.class, () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT))
-            .withConfiguration(AutoConfigurations.of(ofHighlander()));
-
-    /** One of them is another in each line of Boot. */
-    private static Class<?>[] ofHighlander() {
-        return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                .filter(name -> name.startsWith("dev.highlander."))
-                .map(name -> ClassUtils.resolveClassName(name, null))
-                .toArray(Class<?>[]::new);
-    }
+    private final ApplicationContextRunner application =
+            Fakes.complete().withBean(FakeLocks.class, () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT));
 
     @Test
     void each_word_for_false_switches_it_off() {

@@ -33,8 +33,9 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
         Key key = SingletonRoutes.keyOf(request.url());
         return key == null
                 ? next.exchange(request)
-                : Mono.defer(() ->
-                        new Call(request, next, routes.locator(key), System.nanoTime() + patience.toNanos()).answer());
+                : Mono.defer(() -> new Call(
+                                request, next, routes, routes.locator(key), System.nanoTime() + patience.toNanos())
+                        .answer());
     }
 
     /** Stops locating the singletons that were called. */
@@ -44,7 +45,8 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
     }
 
     /** One request with all its attempts. {@code end} is its deadline, by {@link System#nanoTime}. */
-    private record Call(ClientRequest request, ExchangeFunction next, Locator locator, long end) {
+    private record Call(
+            ClientRequest request, ExchangeFunction next, SingletonRoutes routes, Locator locator, long end) {
         Mono<ClientResponse> answer() {
             return whereItRuns()
                     .flatMap(where -> attempt(where)
@@ -60,10 +62,7 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
                     .flatMap(where -> SingletonRoutes.isCallable(where)
                             ? Mono.just(where)
                             : Mono.error(new WebClientRequestException(
-                                    SingletonRoutes.unreachable(where),
-                                    request.method(),
-                                    request.url(),
-                                    request.headers())));
+                                    routes.unreachable(where), request.method(), request.url(), request.headers())));
         }
 
         private Mono<ClientResponse> attempt(Location where) {

@@ -4,12 +4,16 @@ import dev.highlander.Highlander;
 import dev.highlander.Location;
 import dev.highlander.Locator;
 import dev.highlander.lock.Key;
+import dev.highlander.spring.internal.http.RepeatableChain;
 import dev.highlander.spring.internal.http.SingletonRoutes;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Predicate;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
@@ -21,7 +25,8 @@ import org.springframework.http.client.support.HttpRequestWrapper;
  * unchanged. While no instance runs the singleton, as during a takeover, the request waits.
  *
  * <p>A request is sent again if it could not be sent, or if the receiver answers with status 421 (Misdirected Request). An
- * idempotent request, such as a GET, is also sent again if the connection broke.
+ * idempotent request, such as a GET, is also sent again if the connection broke. The interceptors that follow this one handle each
+ * attempt as a new request.
  *
  * @see ReactiveSingletonRequests
  */
@@ -43,12 +48,13 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
             return execution.execute(request, body);
         }
         Locator locator = routes.locator(key);
+        ClientHttpRequestExecution rest = RepeatableChain.of(execution);
         long end = System.nanoTime() + patience.toNanos();
         while (true) {
             Location where = whereItRuns(locator, end);
             URI target = SingletonRoutes.target(where, request.getURI());
             try {
-                ClientHttpResponse response = execution.execute(new Redirected(request, target), body);
+                ClientHttpResponse response = rest.execute(new Attempt(request, target), body);
                 if (!SingletonRoutes.isMisdirected(response.getStatusCode()) || end - System.nanoTime() <= 0) {
                     return response;
                 }
@@ -66,14 +72,14 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
         }
     }
 
-    private static Location whereItRuns(Locator locator, long end) throws IOException {
+    private Location whereItRuns(Locator locator, long end) throws IOException {
         await(locator, Location::isRunning, end - System.nanoTime());
         await(locator, where -> !where.isRunning() || where.address().isPresent(), SingletonRoutes.PAUSE.toNanos());
         Location where = locator.location();
         if (SingletonRoutes.isCallable(where)) {
             return where;
         }
-        throw SingletonRoutes.unreachable(where);
+        throw routes.unreachable(where);
     }
 
     private static void await(Locator locator, Predicate<Location> wanted, long nanos) throws InterruptedIOException {
@@ -92,12 +98,27 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
         routes.close();
     }
 
-    private static final class Redirected extends HttpRequestWrapper {
+    /** Has its own headers and attributes, because later interceptors change them. */
+    private static final class Attempt extends HttpRequestWrapper {
         private final URI target;
+        private final HttpHeaders headers = new HttpHeaders();
+        private final Map<String, Object> attributes;
 
-        Redirected(HttpRequest request, URI target) {
+        Attempt(HttpRequest request, URI target) {
             super(request);
             this.target = target;
+            this.attributes = new LinkedHashMap<>(request.getAttributes());
+            request.getHeaders().forEach(headers::addAll);
+        }
+
+        @Override
+        public HttpHeaders getHeaders() {
+            return headers;
+        }
+
+        @Override
+        public Map<String, Object> getAttributes() {
+            return attributes;
         }
 
         @Override

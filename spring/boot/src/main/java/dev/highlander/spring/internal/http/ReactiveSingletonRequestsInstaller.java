@@ -21,6 +21,13 @@ public final class ReactiveSingletonRequestsInstaller implements BeanPostProcess
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return bean instanceof WebClient.Builder builder ? builder.filter(filter) : bean;
+        if (bean instanceof WebClient.Builder builder) {
+            addTo(builder);
+        }
+        return bean;
+    }
+
+    public void addTo(WebClient.Builder builder) {
+        builder.filter(filter);
     }
 }

@@ -23,11 +23,21 @@ public final class SingletonRequestsInstaller implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof RestClient.Builder builder) {
-            return builder.requestInterceptor(interceptor);
-        }
-        if (bean instanceof RestTemplate template) {
-            template.getInterceptors().add(interceptor);
+            addTo(builder);
+        } else if (bean instanceof RestTemplate template) {
+            addTo(template);
         }
         return bean;
+    }
+
+    public void addTo(RestClient.Builder builder) {
+        builder.requestInterceptor(interceptor);
+    }
+
+    /** Adds the interceptor only once, because a template from Boot's builder may be a bean too. */
+    public void addTo(RestTemplate template) {
+        if (!template.getInterceptors().contains(interceptor)) {
+            template.getInterceptors().add(interceptor);
+        }
     }
 }

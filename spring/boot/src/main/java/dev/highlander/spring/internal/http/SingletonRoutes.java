@@ -60,12 +60,13 @@ public final class SingletonRoutes implements AutoCloseable {
     }
 
     /** Returns the failure for a request to a singleton that is not callable. */
-    public static ConnectException unreachable(Location where) {
-        return new ConnectException(
-                where.isRunning()
-                        ? "The instance " + where.node().orElse("") + " runs " + where.key()
-                                + ", but has published no address. Set highlander.address there."
-                        : "No instance is known to run " + where.key() + ": " + where + ".");
+    public ConnectException unreachable(Location where) {
+        if (where.isRunning()) {
+            return new ConnectException("The instance " + where.node().orElse("") + " runs " + where.key()
+                    + ", but has published no address. Set highlander.address there.");
+        }
+        return new ConnectException("No instance is known to run " + where.key() + ": " + where + "."
+                + highlander.locks().condition().problem().map(why -> " " + why).orElse(""));
     }
 
     /** Whether the receiver refused the request as meant for another instance, and so has not carried it out. */
