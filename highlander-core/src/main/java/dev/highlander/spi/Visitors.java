@@ -66,6 +66,9 @@ public final class Visitors {
 
     /** Returns the messages of {@code locks}. Throws {@link UnsupportedOperationException} if there are none. */
     public static Messages messages(Locks locks) {
+        if (locks.messages().isEmpty() && locks.condition().phase() == Condition.Phase.REFUSED) {
+            throw unavailable(locks);
+        }
         return locks.messages()
                 .orElseThrow(
                         () -> new UnsupportedOperationException(

@@ -28,7 +28,7 @@ class ThinClassPathTest {
     /** All that the starter can do without. */
     private static final Pattern OPTIONAL =
             Pattern.compile("highlander-(postgres|jdbc|cluster|micrometer|testkit)|postgresql|"
-                    + "HikariCP|h2|jgroups|spring-(jdbc|tx|webflux)|spring-boot-(jdbc|sql|actuator|health|micrometer|transaction|persistence)|"
+                    + "HikariCP|h2|jgroups|spring-(jdbc|tx|web|integration)|spring-boot-(restclient|http|jdbc|sql|actuator|health|micrometer|transaction|persistence)|"
                     + "micrometer-(core|jakarta)");
 
     @TempDir
@@ -42,7 +42,8 @@ class ThinClassPathTest {
                         "--highlander.locks=local",
                         "--highlander.postgres.url=postgres://localhost:1/none",
                         "--highlander.locks=cluster",
-                        "--highlander.url=jdbc:h2:mem:thin"))
+                        "--highlander.url=jdbc:h2:mem:thin",
+                        "--highlander.enabled=false"))
                 .containsSubsequence(
                         "the singleton runs",
                         "dev.highlander:highlander-postgres, which is missing",
@@ -50,7 +51,8 @@ class ThinClassPathTest {
                         "highlander.locks=cluster can't be used",
                         "Add the dependency dev.highlander:highlander-cluster",
                         "highlander.url can't be used",
-                        "Add the dependency dev.highlander:highlander-jdbc");
+                        "Add the dependency dev.highlander:highlander-jdbc",
+                        "nothing runs");
     }
 
     @Test
@@ -65,7 +67,7 @@ class ThinClassPathTest {
                         .matcher(output)
                         .results()
                         .map(match -> match.group(1))
-                        .filter(type -> !type.contains("Test")))
+                        .filter(type -> !type.contains("Test") && !type.contains("$$Lambda")))
                 .isSubsetOf(
                         "dev.highlander.micrometer.HighlanderMetrics",
                         "dev.highlander.SingletonListener", // which that one is
@@ -73,6 +75,15 @@ class ThinClassPathTest {
                         "dev.highlander.spring.ConditionalOnSwitch",
                         "dev.highlander.spring.OnSwitchCondition",
                         "dev.highlander.spring.LocksHealth",
+                        "dev.highlander.spring.internal.http.SingletonRequestsInstaller",
+                        "dev.highlander.spring.SwitchedOffAutoConfiguration",
+                        "dev.highlander.spring.SwitchedOffAutoConfiguration$Off",
+                        "dev.highlander.spring.SwitchedOffAutoConfiguration$Off$On",
+                        "dev.highlander.Highlander", // this and the next three can be injected
+                        "dev.highlander.spring.SingletonRequests",
+                        "dev.highlander.spring.ReactiveSingletonRequests",
+                        "dev.highlander.spring.LeaderRoles",
+                        "dev.highlander.lock.Locks",
                         "dev.highlander.spring.HighlanderSchedulingAutoConfiguration",
                         "dev.highlander.spring.internal.scheduled.ScheduledProcessorInstaller",
                         "dev.highlander.spring.ClusterSingleton",
