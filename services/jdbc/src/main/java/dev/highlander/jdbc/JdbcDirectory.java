@@ -51,7 +51,7 @@ public final class JdbcDirectory {
     /** Reads the {@linkplain JdbcLocks#notes() notes} of a namespace, by their ids. */
     public Map<String, String> notes(Namespace namespace) {
         try {
-            return tables.notes(namespace);
+            return tables.notes(namespace).orElse(Map.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UnavailableException(new LocksUnavailableException("Interrupted while the notes were read.", e));

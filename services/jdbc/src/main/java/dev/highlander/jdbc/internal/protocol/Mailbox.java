@@ -61,7 +61,7 @@ final class Mailbox {
 
     /** Records how many texts a poll has counted. Texts that the first poll finds are older than this node, and are skipped. */
     void polled(long count) {
-        skips |= !isPolled && count > 0;
+        skips = (skips || !isPolled) && count > 0;
         isPolled = true;
         unread = count > 0;
         if (count == 0) {
@@ -75,7 +75,8 @@ final class Mailbox {
         if (!isPolled) {
             return null; // only the first poll shows whether the table of messages exists
         }
-        if (unconfirmed == null && !waiting.isEmpty()) {
+        // The old texts are skipped before this node sends its own, or these and their answers would be skipped too.
+        if (unconfirmed == null && !waiting.isEmpty() && !skips) {
             sender = sender == null ? newId.get() : sender;
             Map<Long, String> texts = new TreeMap<>();
             while (!waiting.isEmpty() && texts.size() < BATCH) {

@@ -29,6 +29,9 @@ public sealed interface Reply {
     /** Texts by their ids. */
     record Notes(Map<String, String> texts) implements Reply {}
 
+    /** The database has no table of notes. */
+    record NoNotes() implements Reply {}
+
     record Held(Optional<Holder> holder) implements Reply {}
 
     /** The database has rolled back the request, because of a deadlock for instance. It can be sent again. */

@@ -68,7 +68,7 @@ public sealed interface Request {
     /** Deletes the texts of a sender up to a number. */
     record Forget(String sender, long upTo) implements AboutTexts {}
 
-    /** Reads all notes. */
+    /** Reads all notes, before a key is taken. */
     record Recall() implements Request {}
 
     /** A request whose caller waits for the answer. The number matches the answer to the caller. */
@@ -78,6 +78,12 @@ public sealed interface Request {
 
     /** Writes or replaces a note. An empty text removes the note. */
     record Keep(long number, String id, String text) implements Question {}
+
+    /** Like {@link Keep}, but only if the note is {@code expected}. An empty text stands for no note. */
+    record Replace(long number, String id, String expected, String text) implements Question {}
+
+    /** Reads all notes for a caller. */
+    record Load(long number) implements Question {}
 
     /** Reads who holds a key. */
     record Ask(long number, String key) implements Question {}

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableProtocol {
     private static final long NEVER = Long.MAX_VALUE;
-    private static final int MOST_RECALLS = 3;
 
     private final TableRules rules;
     private final Supplier<String> newRunId;
@@ -82,8 +81,8 @@ public final class TableProtocol {
     private boolean askedLast;
     /** Whether a listener wants the notes. */
     private boolean recalls;
-    /** The remaining attempts to read the notes before a key is taken. A broken table must not stop this node for ever. */
-    private int recallsLeft;
+    /** No key is taken until the notes are read, because one of them may pause it. */
+    private boolean awaitsNotes;
 
     private List<Action> actions = new ArrayList<>();
     /** The time of the present event, or of the last one. */
@@ -115,7 +114,7 @@ public final class TableProtocol {
             questions.put(ask.question().number(), ask.question());
         } else if (event instanceof Event.Recall) {
             recalls = true;
-            recallsLeft = MOST_RECALLS;
+            awaitsNotes = true;
         } else if (event instanceof Event.Say say) {
             mailbox.send(say.text());
         } else if (event instanceof Event.Replied replied) {
@@ -290,7 +289,8 @@ public final class TableProtocol {
         }
         Request request = next();
         if (request != null) {
-            boolean isUrgent = closing || (run != null && run.trust != null);
+            boolean onlyAsks = request instanceof Request.Question && contests.isEmpty();
+            boolean isUrgent = closing || (run != null && run.trust != null && !onlyAsks);
             flight = new Flight(++lastRequest, request, now, now.at() + rules.replyLimit(isUrgent));
             actions.add(new Action.Send(flight.number, request));
         }
@@ -323,11 +323,21 @@ public final class TableProtocol {
 
     /** The caller must send the returned request, because {@link Mailbox#next} returns some requests only once. */
     private @Nullable Request nextQuestion(Run present) {
-        if (!questions.isEmpty()) {
-            return questions.values().iterator().next();
-        }
         boolean beatsFirst = present.holds > 0 && now.at() >= beatAt; // a child depends on the heartbeat
+        if (!questions.isEmpty()) {
+            Request first = questions.values().iterator().next();
+            if (!(first instanceof Request.Load)) {
+                return first;
+            }
+            return beatsFirst ? null : new Request.Load(Collections.max(loads())); // one read answers all of them
+        }
         return beatsFirst || !allows(Request.AboutTexts.class) ? null : mailbox.next(now.at());
+    }
+
+    private List<Long> loads() {
+        return questions.keySet().stream()
+                .filter(number -> questions.get(number) instanceof Request.Load)
+                .toList();
     }
 
     private @Nullable Request nextOf(Run present) {
@@ -347,7 +357,7 @@ public final class TableProtocol {
         if (!released.isEmpty()) {
             return new Request.Release(present.id, released);
         }
-        if (recallsLeft > 0 && allows(Request.Recall.class)) {
+        if (awaitsNotes && allows(Request.Recall.class)) {
             return new Request.Recall();
         }
         if (now.at() >= pollAt && allows(Request.Poll.class)) {
@@ -374,7 +384,7 @@ public final class TableProtocol {
         if (now.at() >= countAt && allows(Request.Count.class)) {
             return new Request.Count(present.id);
         }
-        Request take = recallsLeft > 0 ? null : nextTake(present);
+        Request take = awaitsNotes ? null : nextTake(present);
         if (take != null || open.isEmpty() || now.at() < readFreeAt) {
             return take;
         }
@@ -471,10 +481,12 @@ public final class TableProtocol {
                 run.settles = false;
             }
         } else if (done.request instanceof Request.Question question) {
-            answer(question.number(), reply);
-        } else if (done.request instanceof Request.Recall && reply instanceof Reply.Notes notes) {
-            recallsLeft = 0;
-            actions.add(new Action.Recalled(notes.texts()));
+            if (reply instanceof Reply.Notes notes) {
+                recalled(notes.texts());
+            }
+            answer(question, reply);
+        } else if (done.request instanceof Request.Recall) {
+            recalled(reply instanceof Reply.Notes notes ? notes.texts() : Map.of());
         } else if (done.request instanceof Request.Say && reply instanceof Reply.Rows) {
             mailbox.said();
         } else {
@@ -511,15 +523,25 @@ public final class TableProtocol {
         } else if (request instanceof Request.Fence fence) {
             beats.putLast(fence.run());
         } else if (request instanceof Request.Question question && isUnknown) {
-            answer(question.number(), new Reply.None());
-        } else if (request instanceof Request.Recall && !(reply instanceof Reply.Refused)) {
-            recallsLeft--; // a table lock does not count: it is temporary, and may hide a paused key
+            answer(question, new Reply.None());
         } else if (request instanceof Request.Say) {
             mailbox.failed();
         }
         if (run == null && isUnknown) {
             List.copyOf(questions.keySet()).forEach(question -> answer(question, new Reply.None()));
         }
+    }
+
+    private void recalled(Map<String, String> notes) {
+        awaitsNotes = false;
+        setbacks.succeeded(new Request.Recall());
+        actions.add(new Action.Recalled(notes));
+    }
+
+    /** A load that was asked for after the request was sent needs a read of its own, or it could miss a write. */
+    private void answer(Request.Question sent, Reply reply) {
+        List<Long> numbers = sent instanceof Request.Load ? loads() : List.of(sent.number());
+        numbers.stream().filter(number -> number <= sent.number()).forEach(number -> answer(number, reply));
     }
 
     private void answer(long question, Reply reply) {
@@ -561,7 +583,7 @@ public final class TableProtocol {
     }
 
     private void begin(Run present) {
-        recallsLeft = recalls ? MOST_RECALLS : 0;
+        awaitsNotes = recalls;
         pollAt = now.at();
         readFreeAt = now.at();
         countAt = now.at() + rules.lease().nanos();

@@ -2,11 +2,16 @@ package dev.highlander.jdbc.internal.provider;
 
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
+import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.spi.Explanation;
@@ -37,9 +42,6 @@ final class JdbcService implements LockService {
 
     /** The lease of a visitor is short, because the tables may refuse a longer one. */
     private static final Lease VISIT = Lease.of(Duration.ofSeconds(2));
-
-    /** Long enough to connect, and for a request and its answer. Each side polls for messages once a second. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Namespace namespace;
     private final String url;
@@ -105,20 +107,32 @@ final class JdbcService implements LockService {
     }
 
     @Override
+    public boolean guardsTextsLikeNotes() {
+        return true;
+    }
+
+    @Override
     public KeyDirectory keyDirectory() {
         return directory.of(namespace);
     }
 
     @Override
     public Optional<Map<String, String>> notes() throws InterruptedException {
-        return Optional.of(directory.notes(namespace));
+        return directory.notes(namespace);
     }
 
     /** Connects as a node that claims nothing, because only nodes read the table of messages. */
     @Override
     public <T> T visit(Visit<T> visit) throws InterruptedException {
-        try (Locks locks = open(Node.here(), VISIT)) {
-            return visit.with(Visitors.messages(locks), locks.notes(), PATIENCE);
+        try (Locks locks = open(Node.named(TableDirectory.VISITOR), VISIT)) {
+            Condition first = Visitors.firstCondition(locks);
+            if (!first.isReached()) {
+                Problem why =
+                        first.problem().orElseGet(() -> Problems.noReply(directory.toString(), Duration.ofSeconds(20)));
+                throw new LocksUnavailableException(Problems.ofVisitor(why).toString(), null);
+            }
+            Messages nodes = Visitors.messages(locks);
+            return visit.with(nodes, locks.notes(), nodes.answerTime().orElseThrow());
         }
     }
 

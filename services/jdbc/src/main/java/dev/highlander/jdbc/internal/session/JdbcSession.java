@@ -11,6 +11,7 @@ import dev.highlander.jdbc.internal.protocol.TableRules;
 import dev.highlander.jdbc.internal.sql.Identity;
 import dev.highlander.jdbc.internal.sql.MemoryDatabases;
 import dev.highlander.jdbc.internal.sql.Problems;
+import dev.highlander.jdbc.internal.sql.RunId;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -19,6 +20,7 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spi.Claimants;
 import dev.highlander.spi.Closing;
 import dev.highlander.spi.Conditions;
@@ -33,11 +35,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -48,12 +52,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcSession {
     private static final System.Logger LOG = System.getLogger("dev.highlander.jdbc");
+    /** The node and the asker each poll once a second. The rest is for six statements, and a margin. */
+    private static final Duration ANSWER_TIME = Duration.ofSeconds(4);
 
     // Used by JdbcLocks.
     public final Conditions conditions = new Conditions(Condition.connecting());
     public final Listeners<Check> checks = new Listeners<>();
-    public final MessageBoard messages = new MessageBoard(text -> on(new Event.Say(text)));
-    public final NoteBoard notes = new NoteBoard(this::keep, () -> on(new Event.Recall()));
+    public final MessageBoard messages = new MessageBoard(text -> on(new Event.Say(text)), () -> {}, ANSWER_TIME);
+    public final NoteBoard notes = new NoteBoard(new Store(), () -> on(new Event.Recall()));
 
     private final TableRules rules;
     private final Time time;
@@ -64,8 +70,10 @@ public final class JdbcSession {
     private final Agenda work;
     private final Agenda telling;
     private final Claimants claimants;
-    /** The receiver of the reply to each open question, by the question's number. */
-    private final Map<Long, Consumer<Reply>> questions = new HashMap<>();
+    /** The open questions, by their numbers. */
+    private final Map<Long, Asked> questions = new HashMap<>();
+    /** The replies that callers wait for, including those whose questions the work thread has not seen yet. */
+    private final Set<CompletableFuture<Reply>> unanswered = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
@@ -83,11 +91,18 @@ public final class JdbcSession {
     /** A problem that an operator should fix, although this node still takes keys. */
     private @Nullable Problem warning;
 
+    /** Why the latest read of the notes has failed. */
+    private @Nullable Problem unreadNotes;
+    /** Why the latest request without a reply has failed. */
+    private @Nullable Problem lastFailure;
+
     private boolean hasReplied;
 
     private Agenda.@Nullable Timer timer;
     private long lastQuestion;
     private boolean ended;
+
+    private record Asked(Request.Question question, CompletableFuture<Reply> reply) {}
 
     public JdbcSession(TableRules rules, Time time, Connector connector, Identity identity) {
         this.rules = rules;
@@ -96,7 +111,7 @@ public final class JdbcSession {
         this.connector = connector;
         this.identity = identity;
         this.logIns = new LogIns(time, connector, identity.name());
-        this.protocol = new TableProtocol(rules, () -> UUID.randomUUID().toString());
+        this.protocol = new TableProtocol(rules, () -> RunId.random(identity.namespace()));
         this.work = time.agenda("highlander-jdbc " + identity.name());
         this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
         this.claimants = new Claimants(
@@ -114,28 +129,47 @@ public final class JdbcSession {
         return ask(number -> new Request.Ask(number, id), reply -> ((Reply.Held) reply).holder());
     }
 
-    private CompletableFuture<Boolean> keep(String id, String text) {
-        return ask(number -> new Request.Keep(number, id, text), reply -> ((Reply.Rows) reply).count() > 0);
+    private final class Store implements NoteBoard.Store {
+        @Override
+        public CompletionStage<Boolean> keep(String id, String text) {
+            return ask(number -> new Request.Keep(number, id, text), Store::isWritten);
+        }
+
+        @Override
+        public CompletionStage<Boolean> replace(String id, String expected, String text) {
+            return ask(number -> new Request.Replace(number, id, expected, text), Store::isWritten);
+        }
+
+        @Override
+        public CompletionStage<Optional<Map<String, String>>> load() {
+            return ask(
+                    Request.Load::new,
+                    reply ->
+                            reply instanceof Reply.Notes all ? Optional.of(Map.copyOf(all.texts())) : Optional.empty());
+        }
+
+        private static boolean isWritten(Reply reply) {
+            return ((Reply.Rows) reply).count() > 0;
+        }
     }
 
     private <T> CompletableFuture<T> ask(LongFunction<Request.Question> question, Function<Reply, T> read) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        var unused = finished.thenRun(() -> refuse(answer, "These locks are closed."));
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        unanswered.add(reply);
+        var unused = reply.whenComplete((result, failure) -> unanswered.remove(reply));
+        if (finished.isDone()) {
+            refuseUnanswered();
+        }
         work.execute(() -> {
-            questions.put(++lastQuestion, reply -> {
-                if (reply instanceof Reply.None) {
-                    refuse(answer, String.valueOf(problem));
-                } else {
-                    answer.complete(read.apply(reply));
-                }
-            });
-            handle(new Event.Ask(question.apply(lastQuestion)));
+            Request.Question asked = question.apply(++lastQuestion);
+            questions.put(asked.number(), new Asked(asked, reply));
+            handle(new Event.Ask(asked));
         });
-        return answer;
+        return reply.thenApply(read);
     }
 
-    private static void refuse(CompletableFuture<?> answer, String why) {
-        answer.completeExceptionally(new IllegalStateException(why));
+    private void refuseUnanswered() {
+        unanswered.forEach(reply -> reply.completeExceptionally(new IllegalStateException("These locks are closed.")));
     }
 
     /**
@@ -188,7 +222,8 @@ public final class JdbcSession {
             }
             link.send(
                     send.request(),
-                    result -> work.execute(() -> handle(new Event.Replied(send.number(), read(result)))));
+                    result ->
+                            work.execute(() -> handle(new Event.Replied(send.number(), read(send.request(), result)))));
         } else if (action instanceof Action.Disconnect silence) {
             trouble(Problems.noReply(connector.where(), Duration.ofNanos(silence.limit())));
             disconnect();
@@ -207,21 +242,43 @@ public final class JdbcSession {
                     Duration.ofNanos(wait.until() - time.nanos()), wait.server(), wait.rowsAreLost());
             LOG.log(Level.INFO, "{0}", firstWait);
         } else if (action instanceof Action.Answer answer) {
-            Consumer<Reply> question = questions.remove(answer.question());
-            if (question != null) {
-                telling.execute(() -> question.accept(answer.reply()));
+            Asked asked = questions.remove(answer.question());
+            if (asked != null) {
+                answer(asked, answer.reply());
             }
         } else if (action instanceof Action.Recalled all) {
+            unreadNotes = null;
             telling.execute(() -> notes.read(all.texts()));
         } else if (action instanceof Action.Told told) {
             telling.execute(() -> messages.arrived(told.text()));
         }
     }
 
+    private void answer(Asked asked, Reply reply) {
+        boolean isLoad = asked.question instanceof Request.Load;
+        if (!(reply instanceof Reply.None)) {
+            unreadNotes = isLoad ? null : unreadNotes;
+            telling.execute(() -> asked.reply.complete(reply));
+            return;
+        }
+        Problem why = Objects.requireNonNull(lastFailure);
+        unreadNotes = isLoad ? why : unreadNotes;
+        boolean isReplace = asked.question instanceof Request.Replace;
+        String uncertain = isReplace && Problems.isOutage(why) ? "The request may or may not be stored. " : "";
+        RuntimeException failure = isLoad || isReplace
+                ? new LocksUnavailableException(uncertain + Problems.ofVisitor(why), null)
+                : new IllegalStateException(why.toString());
+        telling.execute(() -> asked.reply.completeExceptionally(failure));
+    }
+
     /** Records the problems in a result, and returns the reply for the protocol. */
-    private Reply read(TableLink.Result result) {
+    private Reply read(Request request, TableLink.Result result) {
         if (result instanceof TableLink.Failed failed) {
-            trouble(failed.problem());
+            if (request instanceof Request.Replace && Problems.keepsConnection(failed.problem())) {
+                lastFailure = failed.problem(); // only the caller has a problem
+            } else {
+                trouble(failed.problem());
+            }
             return Problems.isOutage(failed.problem()) ? new Reply.None() : new Reply.Refused();
         }
         TableLink.Done done = (TableLink.Done) result;
@@ -255,16 +312,20 @@ public final class JdbcSession {
     }
 
     private void trouble(Problem next) {
-        if (problem == null || !problem.code().equals(next.code())) {
+        boolean isKnown =
+                next.equals(unreadNotes) || (problem != null && problem.code().equals(next.code()));
+        if (!isKnown) {
             LOG.log(Level.WARNING, "{0}", next);
         }
         problem = next;
+        lastFailure = next;
     }
 
     private Condition present() {
         if (protocol.isReady()) {
             firstWait = null;
-            return new Condition(Condition.Phase.READY, Optional.ofNullable(warning));
+            return new Condition(
+                    Condition.Phase.READY, Optional.ofNullable(unreadNotes == null ? warning : unreadNotes));
         }
         Problem present = problem == null ? firstWait : problem;
         if (present == null) {
@@ -288,6 +349,7 @@ public final class JdbcSession {
         conditions.become(Condition.closed(), telling::execute);
         telling.execute(() -> {
             finished.complete(null);
+            refuseUnanswered();
             telling.close();
             work.close();
         });

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection and the thread that uses it. Any error except a lock timeout ends both, and the session then opens a new link.
+ * One connection and the thread that uses it. Most errors end both, and the session then opens a new link.
  */
 final class TableLink {
     private final Time time;
@@ -78,7 +78,7 @@ final class TableLink {
                 if (isOver()) {
                     return; // the request was given up, so its error only reports the abort
                 }
-                if (result instanceof Failed failed && (tables == null || !Problems.isLocked(failed.problem))) {
+                if (result instanceof Failed failed && (tables == null || !Problems.keepsConnection(failed.problem))) {
                     abort();
                 }
                 job.result.accept(result);

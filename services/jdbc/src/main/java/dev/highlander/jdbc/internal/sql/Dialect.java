@@ -199,6 +199,19 @@ public enum Dialect {
                 : "values " + String.join(", ", Collections.nCopies(count, "(" + values + ")"));
     }
 
+    /** A condition that a column is exactly the next parameter. Many collations ignore case, and blanks at the end. */
+    final String isExactly(String column) {
+        String exact = switch (this) {
+            case POSTGRES -> "%s collate \"C\"";
+            case MYSQL, MARIADB -> "cast(convert(%s using utf8mb4) as binary)";
+            case SQL_SERVER -> "cast(cast(%s as varchar(4000)) as varbinary(4000))";
+            case H2 -> "stringtoutf8(%s)";
+            case HSQLDB -> "((cast(%s as varchar(4000)) || '.') collate SQL_TEXT)";
+            case ORACLE -> "%s";
+        };
+        return exact.replace("%s", column) + " = " + exact.replace("%s", "?");
+    }
+
     /** The end of a query that reads no table. */
     final String fromNoTable() {
         return this == ORACLE ? " from dual" : this == HSQLDB ? " from (values (0))" : "";

@@ -76,6 +76,17 @@ public final class Errors {
         return meaningOf(e) == Meaning.REFUSED;
     }
 
+    /** Whether a table is certainly missing. The states belong to Postgres, MySQL and H2, the number to SQL Server. */
+    static boolean isMissingTable(SQLException e) {
+        return Set.of("42P01", "42S02", "42S03", "42S04").contains(String.valueOf(e.getSQLState()))
+                || e.getErrorCode() == 208;
+    }
+
+    /** MySQL, Oracle and HSQLDB give one error for a table that is missing and for one that this user may not read. */
+    static boolean mayBeMissingTable(SQLException e) {
+        return Set.of(1142, 942, -5501).contains(e.getErrorCode());
+    }
+
     static boolean isDuplicate(SQLException e) {
         return meaningOf(e) == Meaning.DUPLICATE;
     }

@@ -33,8 +33,9 @@ public final class Problems {
         return OUTAGES.contains(problem.code());
     }
 
-    public static boolean isLocked(Problem problem) {
-        return problem.code().equals("LOCKED");
+    /** Whether the connection can be used further. */
+    public static boolean keepsConnection(Problem problem) {
+        return problem.code().equals("LOCKED") || problem.code().equals("NOTES_DENIED");
     }
 
     /**
@@ -160,6 +161,22 @@ public final class Problems {
                 "TABLES_UNREADABLE",
                 "This node can't read the table " + table + ", so it misses addresses, moves, drains or pauses.",
                 "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
+    }
+
+    static Problem notesDenied(String user, String verb, SQLException e, String grant) {
+        return new Problem(
+                "NOTES_DENIED",
+                "The user " + user + " can't " + verb + " the drains and pauses in the table highlander_note: "
+                        + text(e) + ".",
+                "Execute \"" + grant + "\". If the table is missing, create it as " + PRINTER + " prints it.");
+    }
+
+    static Problem notesLocked(String verb, SQLException e) {
+        return new Problem(
+                "LOCKED",
+                "Highlander can't " + verb + " the drains and pauses, because another transaction locks the table"
+                        + " highlander_note: " + text(e) + ".",
+                "Commit or end that transaction." + RETRIES);
     }
 
     public static Problem untested(Dialect dialect) {

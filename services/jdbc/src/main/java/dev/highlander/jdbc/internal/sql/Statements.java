@@ -133,6 +133,25 @@ public final class Statements {
         return schemas;
     }
 
+    /** The user of this connection, as a {@code grant} names it. */
+    String user() throws SQLException {
+        if (dialect == Dialect.POSTGRES) {
+            return query(Sql.of("select quote_ident(current_user)"), row -> row.getString(1))
+                    .get(0);
+        }
+        if (dialect.hasSchemas()) {
+            return connection.getMetaData().getUserName();
+        }
+        String account =
+                query(Sql.of("select current_user()"), row -> row.getString(1)).get(0);
+        return "'" + account.replaceFirst("@(?=[^@]*$)", "'@'") + "'";
+    }
+
+    /** Returns the statement that gives this user {@code privileges} on a table. */
+    String grant(String privileges, String table) throws SQLException {
+        return qualified("grant " + privileges + " on " + table) + " to " + user();
+    }
+
     /** Returns the number of changed rows. */
     long update(Sql sql) throws SQLException {
         return execute(sql, Statement::getUpdateCount);

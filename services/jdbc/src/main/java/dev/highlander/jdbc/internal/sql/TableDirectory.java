@@ -10,15 +10,18 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.KeyDirectory.Roster;
 import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.time.Time;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the holder of each key from the tables of a database, without joining as a node. */
 public final class TableDirectory {
+    /** The name of a node that only carries the requests of a visitor. The roster leaves it out. */
+    public static final String VISITOR = "highlander-visitor";
+
     private static final long LOOK_MILLIS = 100;
     /** Leaves time for a URL whose first host does not answer. */
     private static final Duration LOG_IN_LIMIT = Duration.ofSeconds(20);
@@ -53,8 +59,35 @@ public final class TableDirectory {
         }
     }
 
-    /** A row of the join. */
-    private record Row(String id, Key key, Holder holder, String run, Lease lease) {}
+    /** A row of {@link TableSql#DIRECTORY}. */
+    private record Row(String id, Key key, Holder holder, String run, Lease lease) {
+        static Row read(ResultSet row) throws SQLException {
+            return new Row(
+                    row.getString(1),
+                    Key.parse(AsciiText.read(row.getString(2))),
+                    Tables.holder(row.getString(4), row.getLong(3)),
+                    row.getString(5),
+                    Lease.of(Duration.ofMillis(row.getLong(6))));
+        }
+    }
+
+    /** A row of {@link TableSql#KEYS}. */
+    private record Claimed(String id, Key key, Optional<String> holder) {
+        static Claimed read(ResultSet row) throws SQLException {
+            return new Claimed(
+                    row.getString(1),
+                    Key.parse(AsciiText.read(row.getString(2))),
+                    Optional.ofNullable(row.getString(3)).map(AsciiText::read));
+        }
+    }
+
+    /** A row of {@link TableSql#NODES}. */
+    private record Member(String run, String name, Lease lease) {
+        static Member read(ResultSet row) throws SQLException {
+            return new Member(
+                    row.getString(1), AsciiText.read(row.getString(2)), Lease.of(Duration.ofMillis(row.getLong(3))));
+        }
+    }
 
     /**
      * The last heartbeat of a run.
@@ -96,22 +129,58 @@ public final class TableDirectory {
             public List<Entry> glance() throws InterruptedException {
                 return entries(namespace, TableDirectory::silentAfter);
             }
+
+            @Override
+            public Roster roster() throws InterruptedException {
+                return names(namespace);
+            }
         };
     }
 
     /**
-     * Reads the notes of a namespace, by their ids. There are none where the table is missing.
+     * Reads the notes of a namespace, by their ids. Empty if the table is missing.
      *
-     * @throws LocksUnavailableException if the database can't be asked
+     * @throws LocksUnavailableException if the database can't be asked, or the table can't be read
      */
-    public Map<String, String> notes(Namespace namespace) throws InterruptedException {
+    public Optional<Map<String, String>> notes(Namespace namespace) throws InterruptedException {
         try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
-            return Tables.notes(on(visit.connection), KeyId.of(namespace));
+            return new NoteTable(on(visit.connection), KeyId.of(namespace)).read();
+        } catch (RefusedException e) {
+            throw unavailable(e.problem(), e);
         } catch (SQLException e) {
-            if (Errors.isRefused(e)) {
-                return Map.of();
-            }
             throw unavailable(Problems.of(e, connector.where()), e);
+        }
+    }
+
+    /**
+     * Waits for no heartbeat. So the row of a dead node counts as connected until another node deletes it, or until this object
+     * has seen it silent for 1.25 leases.
+     */
+    private Roster names(Namespace namespace) throws InterruptedException {
+        reading.lockInterruptibly();
+        try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
+            Statements statements = on(visit.connection);
+            Set<String> holders = new HashSet<>();
+            Set<Key> keys = new HashSet<>();
+            for (Claimed row : first(statements, TableSql.KEYS, Claimed::read)) {
+                if (KeyId.of(row.key, namespace).equals(row.id)) {
+                    keys.add(row.key);
+                    row.holder.ifPresent(holders::add);
+                }
+            }
+            List<Member> members = statements.query(Sql.of(TableSql.NODES), Member::read);
+            readBeats(statements);
+            long now = System.nanoTime();
+            List<String> connected = members.stream()
+                    .filter(node -> RunId.mayBeOf(node.run, namespace) && !node.name.equals(VISITOR))
+                    .filter(node -> beats.containsKey(node.run) && silence(node.run, now) <= deadAfter(node.lease))
+                    .map(Member::name)
+                    .toList();
+            return new Roster(Optional.of(connected), holders, keys);
+        } catch (SQLException e) {
+            throw unavailable(Problems.of(e, connector.where()), e);
+        } finally {
+            reading.unlock();
         }
     }
 
@@ -144,7 +213,7 @@ public final class TableDirectory {
         reading.lockInterruptibly();
         try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
             Statements statements = on(visit.connection);
-            List<Row> rows = firstRows(statements, namespace);
+            List<Row> rows = rows(statements, namespace);
             while (true) {
                 readBeats(statements);
                 if (!rows.stream().allMatch(row -> beats.containsKey(row.run))) {
@@ -153,9 +222,10 @@ public final class TableDirectory {
                 }
                 long now = System.nanoTime();
                 if (rows.stream()
-                        .allMatch(row -> isAlive(row, now) || silence(row, now) > patience.applyAsLong(row.lease))) {
+                        .allMatch(
+                                row -> isAlive(row, now) || silence(row.run, now) > patience.applyAsLong(row.lease))) {
                     return rows.stream()
-                            .filter(row -> silence(row, now) <= deadAfter(row.lease))
+                            .filter(row -> silence(row.run, now) <= deadAfter(row.lease))
                             .map(row -> new Entry(
                                     row.key,
                                     isAlive(row, now) ? State.HELD : State.SILENT,
@@ -177,15 +247,15 @@ public final class TableDirectory {
     }
 
     private boolean isAlive(Row row, long now) {
-        return beat(row).seen && silence(row, now) <= silentAfter(row.lease);
+        return beat(row.run).seen && silence(row.run, now) <= silentAfter(row.lease);
     }
 
-    private long silence(Row row, long now) {
-        return now - beat(row).since;
+    private long silence(String run, long now) {
+        return now - beat(run).since;
     }
 
-    private Beat beat(Row row) {
-        return Objects.requireNonNull(beats.get(row.run));
+    private Beat beat(String run) {
+        return Objects.requireNonNull(beats.get(run));
     }
 
     private static long silentAfter(Lease lease) {
@@ -196,9 +266,10 @@ public final class TableDirectory {
         return new TableRules(lease).deadAfter(lease.nanos());
     }
 
-    private List<Row> firstRows(Statements statements, Namespace namespace) throws SQLException {
+    /** Runs the first query of a reading, and explains a refusal. */
+    private <T> List<T> first(Statements statements, String query, Statements.RowReader<T> reader) throws SQLException {
         try {
-            return rows(statements, namespace);
+            return statements.query(Sql.of(query), reader);
         } catch (SQLException e) {
             if (!Errors.isRefused(e)) {
                 throw e;
@@ -208,17 +279,8 @@ public final class TableDirectory {
         }
     }
 
-    private static List<Row> rows(Statements statements, Namespace namespace) throws SQLException {
-        return statements
-                .query(
-                        Sql.of(TableSql.DIRECTORY),
-                        row -> new Row(
-                                row.getString(1),
-                                Key.parse(AsciiText.read(row.getString(2))),
-                                Tables.holder(row.getString(4), row.getLong(3)),
-                                row.getString(5),
-                                Lease.of(Duration.ofMillis(row.getLong(6)))))
-                .stream()
+    private List<Row> rows(Statements statements, Namespace namespace) throws SQLException {
+        return first(statements, TableSql.DIRECTORY, Row::read).stream()
                 .filter(row -> KeyId.of(row.key, namespace).equals(row.id))
                 .toList();
     }

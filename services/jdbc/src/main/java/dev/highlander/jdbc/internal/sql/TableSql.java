@@ -31,14 +31,6 @@ public final class TableSql {
 
     static final String FORGET = "delete from highlander_message where sender = ? and number_sent <= ?";
 
-    static final String RECALL = "select note_id, text_kept from highlander_note where namespace_id = ?";
-
-    static final String KEEP = "insert into highlander_note (namespace_id, note_id, text_kept) values (?, ?, ?)";
-
-    static final String REPLACE = "update highlander_note set text_kept = ? where namespace_id = ? and note_id = ?";
-
-    static final String REMOVE = "delete from highlander_note where namespace_id = ? and note_id = ?";
-
     /** Rule 6: deletes a run only if its beat has not changed since it was read. */
     static final String FENCE = "delete from highlander_node where run_id = ? and beat = ?";
 
@@ -54,6 +46,12 @@ public final class TableSql {
     /** The held keys, with their holders. */
     public static final String DIRECTORY = "select k.key_id, k.name, k.token, n.name, n.run_id, n.lease_ms"
             + " from highlander_key k join highlander_node n on n.run_id = k.holder order by k.name";
+
+    /** All keys that were ever claimed. The name of the node is null unless the key is held. */
+    static final String KEYS = "select k.key_id, k.name, n.name from highlander_key k"
+            + " left join highlander_node n on n.run_id = k.holder";
+
+    static final String NODES = "select run_id, name, lease_ms from highlander_node order by name";
 
     /** These statements change no row. They fail if this user can't create, take or free a key. */
     static final List<String> PROBES = List.of(

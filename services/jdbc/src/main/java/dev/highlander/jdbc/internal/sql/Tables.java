@@ -31,9 +31,10 @@ public final class Tables {
     private final TableSql sql;
     private final Admission admission;
     private final OtherAuthorities others;
+    private final NoteTable notes;
     /** The id of the namespace in the tables of messages and notes. */
     private final String namespace;
-    /** Whether this user may read the tables of messages and notes, by table name. Taking keys needs neither table. */
+    /** Whether this user may read the tables of messages and notes, by table name. */
     private final Map<String, Boolean> readable = new HashMap<>();
 
     /** A row of {@link TableSql#read}. {@code run} is null unless the holder has a row. */
@@ -52,6 +53,7 @@ public final class Tables {
         this.admission = new Admission(connection, statements, identity);
         this.others = new OtherAuthorities(statements, identity, time);
         this.namespace = KeyId.of(identity.namespace());
+        this.notes = new NoteTable(statements, namespace);
     }
 
     public Dialect dialect() {
@@ -78,9 +80,6 @@ public final class Tables {
             }
             if (Errors.isDuplicate(e) && request instanceof Request.Find) {
                 return new Reply.Undone(); // another node has created one of the rows, which the next attempt finds
-            }
-            if (Errors.isDuplicate(e) && request instanceof Request.Keep) {
-                return new Reply.Rows(1); // another node wrote the note at the same moment, and its write wins
             }
             if (Errors.isDuplicate(e) && request instanceof Request.Say) {
                 return new Reply.Rows(0); // the first attempt succeeded, and only its reply was lost
@@ -129,9 +128,13 @@ public final class Tables {
         } else if (request instanceof Request.Forget forget) {
             return rows(Sql.of(TableSql.FORGET, forget.sender(), forget.upTo()));
         } else if (request instanceof Request.Keep keep) {
-            return hasNotes() ? keep(keep) : new Reply.Rows(0);
+            return keep(keep);
+        } else if (request instanceof Request.Replace replace) {
+            return new Reply.Rows(notes.replace(replace.id(), replace.expected(), replace.text()) ? 1 : 0);
+        } else if (request instanceof Request.Load) {
+            return load();
         } else if (request instanceof Request.Recall) {
-            return new Reply.Notes(hasNotes() ? notes(statements, namespace) : Map.of());
+            return recall();
         } else if (request instanceof Request.Ask ask) {
             return new Reply.Held(
                     statements
@@ -162,10 +165,6 @@ public final class Tables {
         return mayRead("highlander_message");
     }
 
-    private boolean hasNotes() throws SQLException {
-        return mayRead("highlander_note");
-    }
-
     private boolean mayRead(String table) throws SQLException {
         Boolean known = readable.get(table);
         return known == null ? tryToRead(table) : known;
@@ -187,16 +186,32 @@ public final class Tables {
         return can;
     }
 
-    public static Map<String, String> notes(Statements statements, String namespace) throws SQLException {
-        return statements.queryMap(Sql.of(TableSql.RECALL, namespace), row -> row.getString(2));
+    private Reply load() throws SQLException, RefusedException {
+        Optional<Map<String, String>> all = notes.read();
+        readable.put(NoteTable.NAME, all.isPresent());
+        return all.<Reply>map(Reply.Notes::new).orElseGet(Reply.NoNotes::new);
+    }
+
+    /**
+     * Nodes must work in an old database that lacks the tables of messages and notes. Some servers report a missing table as
+     * denied, so there a node that is denied both takes them for missing.
+     */
+    private Reply recall() throws SQLException, RefusedException {
+        try {
+            return load();
+        } catch (RefusedException e) {
+            if (e.getCause() instanceof SQLException why && Errors.mayBeMissingTable(why) && !hasTexts()) {
+                return new Reply.NoNotes();
+            }
+            throw e;
+        }
     }
 
     private Reply keep(Request.Keep keep) throws SQLException {
-        if (keep.text().isEmpty()) {
-            statements.update(Sql.of(TableSql.REMOVE, namespace, keep.id()));
-        } else if (statements.update(Sql.of(TableSql.REPLACE, keep.text(), namespace, keep.id())) == 0) {
-            return rows(Sql.of(TableSql.KEEP, namespace, keep.id(), keep.text()));
+        if (!mayRead(NoteTable.NAME)) {
+            return new Reply.Rows(0);
         }
+        notes.keep(keep.id(), keep.text());
         return new Reply.Rows(1);
     }
 

@@ -100,14 +100,15 @@ final class TableProtocolTest {
     }
 
     @Test
-    void notes_that_can_not_be_read_keep_nobody_from_a_key() {
+    void no_key_is_taken_while_reads_of_the_notes_get_no_reply() {
         lost = request -> request instanceof Request.Recall;
         on(new Event.Recall());
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
 
-        assertThat(count(Request.Recall.class)).isGreaterThan(1);
-        assertThat(all(Action.Grant.class)).hasSize(1);
+        assertThat(count(Request.Recall.class)).isGreaterThan(3);
+        assertThat(all(Action.Grant.class)).isEmpty();
+        assertThat(protocol.isReady()).isFalse();
     }
 
     @Test
