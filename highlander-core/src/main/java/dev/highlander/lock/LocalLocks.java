@@ -1,27 +1,24 @@
 package dev.highlander.lock;
 
 import dev.highlander.internal.files.LocalMessages;
+import dev.highlander.internal.files.LocalNotes;
 import dev.highlander.internal.files.LockDirectory;
 import dev.highlander.internal.files.LockFile;
+import dev.highlander.internal.files.LockFiles;
 import dev.highlander.internal.files.LockRecord;
 import dev.highlander.internal.files.MessageFolder;
-import dev.highlander.internal.files.TextFolder;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.spi.Closing;
 import dev.highlander.spi.Conditions;
-import dev.highlander.spi.NoteBoard;
 import dev.highlander.spi.ServiceHold;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -57,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If a lock file can't be used, the {@linkplain #condition() condition} is {@code REFUSED} and says what to do. The
  * key is tried again every second. Other keys are granted as usual.
  *
- * <p>Each key ever looked at costs a file of 2 KB, which stays, and one or two file descriptors until the JVM ends.
+ * <p>Each key ever looked at costs a file of 2 KB, which stays, and a file descriptor until the JVM ends.
  * Don't open lock files in a process that holds keys, not even to read or copy them: on POSIX systems the process loses
  * its lock when it closes the file.
  */
@@ -82,8 +79,6 @@ public final class LocalLocks implements Locks {
     private static final long WATCH_NANOS = 1_000_000_000L;
     private static final long TOUCH_AFTER_NANOS = 3_600_000_000_000L;
     private static final System.Logger LOG = System.getLogger("dev.highlander.lock");
-    /** The command line shows the warnings of this logger. */
-    private static final System.Logger REQUESTS = System.getLogger("dev.highlander.requests");
 
     private final Path directory;
     private final Namespace namespace;
@@ -93,7 +88,8 @@ public final class LocalLocks implements Locks {
     private final LookAlikes lookAlikes = new LookAlikes();
     private final Conditions conditions = new Conditions(Condition.ready());
     private final LocalMessages messages;
-    private final NoteBoard noteBoard = new NoteBoard(this::keep, this::tellNotes);
+    private final LocalNotes notes;
+    private final LockFiles files;
 
     /** Held by whichever thread does this service's work: the service's own thread, or the thread that closes the service. */
     private final ReentrantLock work = new ReentrantLock();
@@ -102,7 +98,7 @@ public final class LocalLocks implements Locks {
     private final Set<LocalHold> holds = new LinkedHashSet<>();
     private final Map<LocalHold, Problem> problems = new LinkedHashMap<>();
     private long touchedAt;
-    private final TextFolder notes;
+    private @Nullable Problem deniedMessages;
 
     private final Set<LocalClaim> claims = new LinkedHashSet<>(); // guarded by itself
     private volatile boolean closed; // set under the lock of the claims
@@ -113,10 +109,11 @@ public final class LocalLocks implements Locks {
         this.node = node;
         this.time = time;
         this.touchedAt = time.nanos();
-        this.notes = new TextFolder(directory, "notes", namespace, node.run());
+        this.files = new LockFiles(directory, namespace);
         this.agenda = time.agenda("highlander-local-locks " + node.name());
+        this.notes = new LocalNotes(directory, namespace, node, agenda, time, () -> runNow(this::showProblems));
         this.messages = new LocalMessages(
-                new MessageFolder(directory, namespace, node.run()), agenda, time, this::notPassedOn, this::tellNotes);
+                new MessageFolder(directory, namespace, node.run()), agenda, time, this::notPassedOn, notes::recall);
     }
 
     /**
@@ -268,15 +265,30 @@ public final class LocalLocks implements Locks {
     /** Lists the keys of this namespace, and all numbers, that a process holds in this directory. */
     @Override
     public Optional<KeyDirectory> keyDirectory() {
-        return Optional.of(() -> {
-            try {
-                return ask(this::list).toCompletableFuture().get();
-            } catch (ExecutionException e) {
-                throw new LocksUnavailableException(
-                        "The lock files can't be read: " + e.getCause() + ". Check their permissions and their disk.",
-                        e.getCause());
+        return Optional.of(new KeyDirectory() {
+            @Override
+            public List<Entry> read() throws InterruptedException {
+                return await(files::held);
+            }
+
+            @Override
+            public Roster roster() throws InterruptedException {
+                return await(files::roster);
             }
         });
+    }
+
+    private <T> T await(Callable<T> listing) throws InterruptedException {
+        try {
+            return ask(listing).toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw new LocksUnavailableException(
+                    e.getCause() instanceof LockFile.Unusable file
+                            ? file.problem().toString()
+                            : "The lock files can't be read: " + e.getCause()
+                                    + ". Check their permissions and their disk.",
+                    e.getCause());
+        }
     }
 
     /**
@@ -286,32 +298,9 @@ public final class LocalLocks implements Locks {
      */
     @Deprecated(since = "0.3.0")
     public CompletionStage<List<Holding>> holders() {
-        return ask(() -> list().stream()
+        return ask(() -> files.held().stream()
                 .map(entry -> new Holding(entry.key(), entry.holder().orElseThrow()))
                 .toList());
-    }
-
-    private List<KeyDirectory.Entry> list() throws IOException {
-        List<KeyDirectory.Entry> found = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.lock")) {
-            for (Path file : files) {
-                try {
-                    LockFile.at(file)
-                            .holding()
-                            .filter(record -> record.namespace().isEmpty()
-                                    || record.namespace().get().equals(namespace.name()))
-                            .ifPresent(record ->
-                                    found.add(KeyDirectory.Entry.held(Key.parse(record.key()), record.holder())));
-                } catch (IOException e) {
-                    LOG.log(
-                            Level.WARNING,
-                            "The list of holders leaves out a lock file that can't be read: {0}",
-                            e.getMessage());
-                }
-            }
-        }
-        found.sort((a, b) -> a.key().toString().compareTo(b.key().toString()));
-        return found;
     }
 
     private <T> CompletionStage<T> ask(Callable<T> question) {
@@ -363,32 +352,7 @@ public final class LocalLocks implements Locks {
     /** {@inheritDoc} They are files in a folder beside the lock files. */
     @Override
     public Optional<Notes> notes() {
-        return Optional.of(noteBoard);
-    }
-
-    private CompletionStage<Boolean> keep(String id, String text) {
-        return ask(() -> {
-            notes.write(id, text);
-            return true;
-        });
-    }
-
-    /** Reads the notes on the service's thread, so that listeners get them before any later claim is granted. */
-    private void tellNotes() {
-        agenda.execute(() -> {
-            try {
-                noteBoard.read(notes.read(notes.names(), LocalLocks::unreadable));
-            } catch (IOException e) {
-                unreadable(directory, e);
-            }
-        });
-    }
-
-    private static void unreadable(Path notes, IOException e) {
-        REQUESTS.log(
-                Level.WARNING,
-                "This node may run what is paused or drained, because it can't read the notes in " + notes + ": " + e
-                        + ". Give its user access to them.");
+        return Optional.of(notes.board());
     }
 
     @Override
@@ -409,6 +373,7 @@ public final class LocalLocks implements Locks {
             all = List.copyOf(claims);
         }
         lookAlikes.close();
+        notes.close();
         work.lock();
         try {
             all.forEach(LocalClaim::withdrawNow);
@@ -459,11 +424,16 @@ public final class LocalLocks implements Locks {
         if (problem != null) {
             LOG.log(Level.ERROR, "{0}", problem);
         }
+        showProblems();
+    }
+
+    private void showProblems() {
+        Optional<Problem> refusal = notes.problem()
+                .filter(unread -> notes.isAwaited())
+                .or(() -> problems.values().stream().findFirst());
+        Optional<Problem> warning = notes.problem().or(() -> Optional.ofNullable(deniedMessages));
         if (!closed) {
-            become(
-                    problems.isEmpty()
-                            ? Condition.ready()
-                            : Condition.refused(problems.values().iterator().next()));
+            become(refusal.map(Condition::refused).orElseGet(() -> new Condition(Condition.Phase.READY, warning)));
         }
     }
 
@@ -486,11 +456,22 @@ public final class LocalLocks implements Locks {
             touchNotes();
         }
         List.copyOf(holds).forEach(hold -> hold.watch(touch));
+        notes.retry();
+        watchMessages();
+    }
+
+    private void watchMessages() {
+        Problem denied = messages.problem().orElse(null);
+        if (denied != null && deniedMessages == null) {
+            LOG.log(Level.WARNING, "{0}", denied);
+        }
+        deniedMessages = denied;
+        showProblems();
     }
 
     private void touchNotes() {
         try {
-            notes.touch(time.instant());
+            notes.touch();
         } catch (IOException e) {
             notPassedOn(e);
         }
@@ -573,7 +554,7 @@ public final class LocalLocks implements Locks {
             }
             LockRecord term;
             try {
-                term = claim.file.tryAcquire(namespace, claim.key, node, time.instant());
+                term = notes.isAwaited() ? null : claim.file.tryAcquire(namespace, claim.key, node, time.instant());
                 problem(this, null);
             } catch (LockFile.Unusable e) {
                 failed(e.problem());

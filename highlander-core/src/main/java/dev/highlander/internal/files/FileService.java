@@ -1,18 +1,25 @@
 package dev.highlander.internal.files;
 
 import dev.highlander.lock.Bounds.Mishap;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
+import dev.highlander.spi.Visitors;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 record FileService(Namespace namespace, @Nullable Path directory) implements LockService {
     @Override
-    public Locks open(Node node, Lease lease) {
+    public LocalLocks open(Node node, Lease lease) {
         LocalLocks.Builder builder = LocalLocks.builder().namespace(namespace).node(node);
         return (directory == null ? builder : builder.directory(directory)).open();
     }
@@ -35,6 +42,53 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
     @Override
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
         return new FileExplanation(stop);
+    }
+
+    @Override
+    public boolean guardsTextsLikeNotes() {
+        return true;
+    }
+
+    @Override
+    public KeyDirectory keyDirectory() {
+        return new KeyDirectory() {
+            @Override
+            public List<Entry> read() throws InterruptedException {
+                try (Locks locks = open(Node.here(), defaultLease())) {
+                    return Visitors.keyDirectory(locks).read();
+                }
+            }
+
+            @Override
+            public Roster roster() throws InterruptedException {
+                try (Locks locks = open(Node.here(), defaultLease())) {
+                    return Visitors.keyDirectory(locks).roster();
+                }
+            }
+        };
+    }
+
+    @Override
+    public Optional<Map<String, String>> notes() throws InterruptedException {
+        try (Locks locks = open(Node.here(), defaultLease())) {
+            return locks.notes().orElseThrow().load().toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw new LocksUnavailableException(
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+        }
+    }
+
+    @Override
+    public <T> T visit(Visit<T> visit) throws InterruptedException {
+        Node visitor = Node.here();
+        try (LocalLocks locks = open(visitor, defaultLease())) {
+            Optional<Problem> denied = new MessageFolder(locks.directory(), namespace, visitor.run()).problem();
+            if (denied.isPresent()) {
+                throw new LocksUnavailableException(denied.get().toString(), null);
+            }
+            Messages nodes = Visitors.messages(locks);
+            return visit.with(nodes, locks.notes(), nodes.answerTime().orElseThrow());
+        }
     }
 
     @Override

@@ -1,12 +1,15 @@
 package dev.highlander.internal.files;
 
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Messages;
 import dev.highlander.spi.MessageBoard;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -24,13 +27,16 @@ public final class LocalMessages {
     private static final long POLL_NANOS = 50_000_000L;
     private static final long CHAT_NANOS = 30_000_000_000L;
 
+    /** The node and the asker each poll four times a second. The rest is a margin. */
+    private static final Duration ANSWER_TIME = Duration.ofMillis(1500);
+
     private final MessageFolder folder;
     private final Agenda agenda;
     private final Time time;
     private final Consumer<IOException> trouble;
     private final Runnable whenMissed;
     private final Queue<String> waiting = new ConcurrentLinkedQueue<>();
-    private final MessageBoard board = new MessageBoard(this::sendSoon, this::readSoon);
+    private final MessageBoard board = new MessageBoard(this::sendSoon, this::readSoon, ANSWER_TIME);
 
     // Guarded by this.
     private boolean reads;
@@ -53,6 +59,11 @@ public final class LocalMessages {
 
     public Messages board() {
         return board;
+    }
+
+    /** Finds out whether this user is shut out of the folder. */
+    public Optional<Problem> problem() {
+        return folder.problem();
     }
 
     private void sendSoon(String text) {

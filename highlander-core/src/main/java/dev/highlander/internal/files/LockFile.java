@@ -12,6 +12,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -24,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>On POSIX systems a process loses its locks on a file when it closes <em>any</em> descriptor of that file. So a
  * lock file is read, written and touched through its one channel, and no channel is ever closed, not even by the
  * garbage collector. Never use a method of {@link Files} here that opens the file. Methods that read attributes and
- * lists are safe. Each key that was ever looked at costs a file descriptor until the JVM ends, and another one if its
- * file was created here.
+ * lists are safe. Each key that was ever looked at costs a file descriptor until the JVM ends.
  *
  * <p>Terms are written to the slots in turn. If a power failure leaves one record half written, the previous record is
  * still intact.
@@ -56,6 +57,7 @@ public final class LockFile {
 
     // The file, guarded by this.
     private @Nullable FileChannel channel;
+    private boolean isReadOnly;
     private @Nullable Object identity;
     private @Nullable FileLock lock;
     private @Nullable LockRecord held;
@@ -212,6 +214,12 @@ public final class LockFile {
         return Optional.ofNullable(read(open).latest);
     }
 
+    /** Returns the record of the latest term, even if that term has ended. */
+    synchronized Optional<LockRecord> latest() throws IOException {
+        FileChannel open = open(false);
+        return open == null ? Optional.empty() : Optional.ofNullable(read(open).latest);
+    }
+
     /**
      * Whether the path still leads to the open file. If the file was deleted or replaced, its lock no longer excludes
      * other processes.
@@ -236,24 +244,27 @@ public final class LockFile {
         }
     }
 
-    private @Nullable FileChannel open(boolean create) throws IOException {
-        if (isThere()) {
+    private @Nullable FileChannel open(boolean toLock) throws IOException {
+        if (isThere() && !(toLock && isReadOnly)) {
             return channel;
         }
-        if (create) {
+        if (toLock && !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             create();
         }
         try {
             // No other file can get this identity while the file is open. So an identity that is the same before and
             // after the opening belongs to the opened file.
             Object before = identity(path);
-            FileChannel opened =
-                    openForGood(StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+            boolean onlyReads = !toLock && !Files.isWritable(path); // enough to see who holds the key
+            FileChannel opened = onlyReads
+                    ? openForGood(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)
+                    : openForGood(StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
             if (!Objects.equals(before, identity(path))) {
                 return null;
             }
             identity = before;
             channel = opened;
+            isReadOnly = onlyReads;
             return opened;
         } catch (NoSuchFileException e) {
             return null;
@@ -262,13 +273,22 @@ public final class LockFile {
         }
     }
 
+    /** The file gets its permissions under another name, so that no other user finds it without them. */
     private void create() throws IOException {
+        Path unfinished = path.resolveSibling(UUID.randomUUID() + ".part");
         try {
-            openForGood(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            Sharing.withWriters(Files.createFile(unfinished));
+            try {
+                Files.createLink(path, unfinished);
+            } catch (UnsupportedOperationException | FileSystemException e) {
+                openForGood(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE); // some file systems have no links
+            }
         } catch (FileAlreadyExistsException e) {
-            // The file exists, as it nearly always does.
+            // Another process was faster.
         } catch (AccessDeniedException e) {
             throw denied();
+        } finally {
+            Files.deleteIfExists(unfinished);
         }
     }
 
@@ -346,7 +366,7 @@ public final class LockFile {
         return new Unusable(new Problem(
                 "LOCK_FILE_DENIED",
                 "The lock file " + path + " can't be opened for reading and writing.",
-                "Give this user access to it, or use a directory of this user's own."));
+                "Let the user " + LocalNotes.user() + " read and write it, as with \"chmod g+rw\" for its group."));
     }
 
     private interface Io<T extends @Nullable Object> {

@@ -1,13 +1,16 @@
 package dev.highlander.internal.files;
 
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -34,6 +37,18 @@ public final class MessageFolder {
     void write(String text, Instant now) throws IOException {
         last = Math.max(last + 1, micros(now));
         texts.write(String.format(Locale.ROOT, "%019d-%s", last, run), text);
+    }
+
+    Optional<Problem> problem() {
+        Path folder = texts.path();
+        if (!Files.isDirectory(folder) || (Files.isReadable(folder) && Files.isWritable(folder))) {
+            return Optional.empty();
+        }
+        return Optional.of(new Problem(
+                "MESSAGES_DENIED",
+                "The user " + LocalNotes.user() + " may not read and write in " + folder
+                        + ", so it can't send or answer requests.",
+                "Let this user write there, as with \"chmod g+rwx\" for its group."));
     }
 
     /** Skips the texts that exist now. */

@@ -1,6 +1,7 @@
 package dev.highlander.internal.files;
 
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,18 +15,14 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
@@ -35,23 +32,29 @@ import java.util.function.BiConsumer;
  */
 public final class TextFolder {
     private static final String SUFFIX = ".txt";
-    private static final Set<PosixFilePermission> EXECUTE = Set.of(
-            PosixFilePermission.OWNER_EXECUTE, PosixFilePermission.GROUP_EXECUTE, PosixFilePermission.OTHERS_EXECUTE);
 
-    private final Path directory;
     private final Path folder;
     private final Path unfinished;
 
-    private interface Change {
-        void make() throws IOException;
-    }
-
     /** {@code kind} names the folder, such as {@code notes}. {@code run} identifies this process. */
     public TextFolder(Path directory, String kind, Namespace namespace, UUID run) {
-        this.directory = directory;
         long hash = new Key.Named("highlander " + kind).hash(namespace);
         this.folder = directory.resolve(String.format("%s-%016x", kind, hash));
         this.unfinished = folder.resolve(run + ".part");
+    }
+
+    Path path() {
+        return folder;
+    }
+
+    /** Creates the folder if it is missing. An existing folder keeps its permissions, which an operator may have narrowed. */
+    void create() throws IOException {
+        try {
+            Files.createDirectory(folder); // not the parent, which may have been moved away
+            Sharing.withReaders(folder);
+        } catch (FileAlreadyExistsException e) {
+            // An earlier write has created the folder.
+        }
     }
 
     /** Writes a text atomically. An empty text removes the earlier one. */
@@ -61,12 +64,7 @@ public final class TextFolder {
             Files.deleteIfExists(file);
             return;
         }
-        try {
-            Files.createDirectory(folder); // not the parent, which may have been moved away
-        } catch (FileAlreadyExistsException e) {
-            // An earlier write has created the folder.
-        }
-        share(folder);
+        create();
         Files.writeString(
                 unfinished,
                 text,
@@ -74,41 +72,13 @@ public final class TextFolder {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 LinkOption.NOFOLLOW_LINKS); // root must not follow a link in another user's folder
-        share(unfinished);
+        Sharing.withReaders(unfinished);
         try {
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (AtomicMoveNotSupportedException e) {
             Files.move(unfinished, file, StandardCopyOption.REPLACE_EXISTING);
-        }
-    }
-
-    /**
-     * Gives {@code path} the owner, the group and the permissions of the lock directory, as far as this user may.
-     * Otherwise the nodes could not read what root writes with a strict umask.
-     */
-    private void share(Path path) throws IOException {
-        PosixFileAttributeView view =
-                Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        if (view == null) {
-            return; // Windows
-        }
-        PosixFileAttributes present = view.readAttributes();
-        PosixFileAttributes wanted = Files.readAttributes(directory, PosixFileAttributes.class);
-        Set<PosixFilePermission> permissions = new HashSet<>(wanted.permissions());
-        if (!present.isDirectory()) {
-            permissions.removeAll(EXECUTE);
-        }
-        permissions.addAll(present.permissions());
-        List<Change> changes = List.of(
-                () -> view.setOwner(wanted.owner()),
-                () -> view.setGroup(wanted.group()),
-                () -> view.setPermissions(permissions));
-        for (Change change : changes) {
-            try {
-                change.make();
-            } catch (IOException e) {
-                // Only root may make all of these changes.
-            }
+        } finally {
+            Files.deleteIfExists(unfinished); // a sticky folder refuses the move over another user's file
         }
     }
 
@@ -147,6 +117,10 @@ public final class TextFolder {
         for (String name : names) {
             Path file = folder.resolve(name + SUFFIX);
             try {
+                BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+                if (!found.isRegularFile() || found.size() == 0 || found.size() > Messages.MAX_LENGTH) {
+                    throw new IOException("The file is empty, too long or not a regular file");
+                }
                 texts.put(name, Files.readString(file, StandardCharsets.US_ASCII));
             } catch (NoSuchFileException e) {
                 // Another node has deleted it.
