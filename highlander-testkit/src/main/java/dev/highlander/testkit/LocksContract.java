@@ -19,10 +19,12 @@ import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory.Roster;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Notes;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.ChildSpec;
@@ -820,6 +822,122 @@ public abstract class LocksContract {
         assertThat(last.nodes()).isNotEmpty();
         assertThat(last.busy()).isEmpty();
         return last;
+    }
+
+    @Test
+    void a_load_finds_the_notes_that_any_node_of_the_namespace_has_written_and_no_other() throws Exception {
+        Notes writer = notes(open("writer"));
+        Notes reader = notes(open("reader"));
+        Notes elsewhere = notes(opened(open("elsewhere", new Namespace("other-" + run))));
+        String id = UUID.randomUUID().toString();
+        String longest = "it's \\ ? %".repeat(Messages.MAX_LENGTH).substring(0, Messages.MAX_LENGTH);
+
+        assertThat(await(writer.replace(id, "", longest))).isTrue();
+        assertThat(await(reader.load())).contains(Map.of(id, longest));
+        assertThat(await(elsewhere.load())).contains(Map.of());
+
+        assertThat(await(writer.replace(id, longest, ""))).isTrue();
+        assertThat(await(reader.load())).contains(Map.of());
+    }
+
+    @Test
+    void listeners_have_the_notes_when_a_load_completes() throws Exception {
+        Notes reader = overriding(notes(open("reader")), "load");
+        BlockingQueue<Map<String, String>> told = new LinkedBlockingQueue<>();
+        reader.listen(told::add);
+        assertThat(told.poll(patience().toNanos(), TimeUnit.NANOSECONDS)).isEmpty();
+        String id = UUID.randomUUID().toString();
+        await(notes(open("writer")).keep(id, "a note"));
+
+        List<Map<String, String>> toldBefore = await(reader.load().thenApply(loaded -> List.copyOf(told)));
+        assertThat(toldBefore).contains(Map.of(id, "a note"));
+    }
+
+    @Test
+    void a_note_is_replaced_only_if_it_is_exactly_the_expected_one() throws Exception {
+        Notes notes = overriding(notes(open("a")), "replace");
+        String id = UUID.randomUUID().toString();
+        assertThat(await(notes.replace(id, "one", "two"))).isFalse();
+        assertThat(await(notes.replace(id, "", ""))).isTrue();
+        assertThat(await(notes.replace(id, "", "one"))).isTrue();
+
+        for (String other : List.of("", "ONE", "one ", "on", "on_", "two")) {
+            assertThat(await(notes.replace(id, other, "two")))
+                    .as("replaced \"%s\"", other)
+                    .isFalse();
+            assertThat(await(notes.replace(id, other, "")))
+                    .as("removed \"%s\"", other)
+                    .isFalse();
+        }
+
+        assertThat(await(notes.replace(id, "one", "one"))).isTrue();
+        assertThat(await(notes.replace(id, "one", "One"))).isTrue();
+        assertThat(await(notes.load())).contains(Map.of(id, "One"));
+    }
+
+    @Test
+    void of_racing_writers_that_expect_the_same_note_exactly_one_succeeds() throws Exception {
+        List<Notes> writers = List.of(overriding(notes(open("a")), "replace"), notes(open("b")), notes(open("c")));
+        String id = UUID.randomUUID().toString();
+        for (int round = 0; round < turns(); round++) {
+            String expected = await(writers.get(0).load()).orElseThrow().getOrDefault(id, "");
+            boolean removes = round % 3 == 2; // so that the next round races for a new note
+            List<CompletionStage<List<String>>> writes = new ArrayList<>();
+            for (Notes writer : writers) {
+                String text = removes ? "" : round + " by " + writes.size();
+                writes.add(writer.replace(id, expected, text).thenApply(won -> won ? List.of(text) : List.of()));
+            }
+            List<String> written = new ArrayList<>();
+            for (CompletionStage<List<String>> write : writes) {
+                written.addAll(await(write));
+            }
+
+            assertThat(written)
+                    .containsExactly(await(writers.get(1).load()).orElseThrow().getOrDefault(id, ""));
+        }
+    }
+
+    /** Skips the test unless the service stores notes. */
+    private Notes notes(Locks locks) throws Exception {
+        Assumptions.assumeTrue(locks.notes().isPresent(), "this service has no notes");
+        awaitReady(locks);
+        Notes notes = locks.notes().orElseThrow();
+        Assumptions.assumeTrue(await(notes.keep(UUID.randomUUID().toString(), "")), "this service stores no notes");
+        return notes;
+    }
+
+    /** Skips the test if the service has only the default of a method, which promises less. */
+    private static Notes overriding(Notes notes, String method) {
+        Assumptions.assumeTrue(
+                Arrays.stream(notes.getClass().getMethods())
+                        .noneMatch(each -> each.getName().equals(method) && each.getDeclaringClass() == Notes.class),
+                "this service has the default of Notes." + method);
+        return notes;
+    }
+
+    /** A service may know no names. The names that it knows must be right. */
+    @Test
+    void the_roster_names_the_nodes_and_keys_of_its_namespace_and_of_no_other() throws Exception {
+        Locks holder = open("holder-" + run);
+        Locks idle = open("idle-" + run);
+        Locks elsewhere = opened(open("elsewhere-" + run, new Namespace("other-" + run)));
+        Assumptions.assumeTrue(idle.keyDirectory().isPresent(), "this service has no directory");
+        claim(holder, key("ours")).awaitStartable();
+        claim(elsewhere, key("theirs")).awaitStartable();
+        awaitReady(idle);
+
+        Roster roster = idle.keyDirectory().orElseThrow().roster();
+
+        roster.connected()
+                .ifPresent(names -> assertThat(names)
+                        .containsOnlyOnce(holder.node().name(), idle.node().name())
+                        .doesNotContain(elsewhere.node().name()));
+        assertThat(roster.keys()).doesNotContain(key("theirs"));
+        assertThat(roster.nodes()).doesNotContain(elsewhere.node().name());
+        if (!roster.keys().isEmpty()) {
+            assertThat(roster.keys()).contains(key("ours"));
+            assertThat(roster.nodes()).contains(holder.node().name());
+        }
     }
 
     @Test
