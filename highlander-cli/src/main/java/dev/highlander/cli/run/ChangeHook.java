@@ -3,7 +3,9 @@ package dev.highlander.cli.run;
 import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Exit.Kind;
 import dev.highlander.supervisor.StopReason;
@@ -18,12 +20,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the script of {@code --on-change} after the command has started and met {@code --ready-when}, before it counts as ready.
  * Runs the script again after the command has ended, before the key is released. So a script can publish where the command
- * runs, and never names two nodes. A script that fails may ask to be repeated.
+ * runs. A script that fails may ask to be repeated.
  */
 public final class ChangeHook {
     static final String CHANGE = "HIGHLANDER_CHANGE";
@@ -43,11 +46,23 @@ public final class ChangeHook {
     /** Redirects the script's output to standard error, because standard output belongs to the command. */
     private static final String SHELL = "exec >&2 </dev/null; eval \"$1\"";
 
+    /** One change to report. Changes are compared by identity. */
+    private static final class Change {
+        private final Map<String, String> variables;
+        /** The term whose command has started; null for all other changes. */
+        private final @Nullable Term started;
+
+        Change(Map<String, String> variables, @Nullable Term started) {
+            this.variables = variables;
+            this.started = started;
+        }
+    }
+
     private final String script;
     private final Launch launch;
     private final Narrator narrator;
-    /** The number of changes so far. A script is repeated only until the next change. */
-    private final AtomicInteger changes = new AtomicInteger();
+    /** A script is repeated only until the next change. */
+    private final AtomicReference<Change> latest = new AtomicReference<>(new Change(Map.of(), null));
     /** Runs the scripts one after the other. */
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
         Thread made = new Thread(work, "highlander-on-change");
@@ -66,7 +81,35 @@ public final class ChangeHook {
      * before it reported the end.
      */
     void begin(Key key, String node) {
-        var unused = tell(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"));
+        var unused = tell(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"), null);
+    }
+
+    /** Reports the start again whenever this node wins a conflict, because the loser's script has spoken in between. */
+    void followConflicts(Locks locks) {
+        if (locks instanceof ClusterLocks cluster) {
+            var unused = cluster.listenToOverlaps(overlap -> {
+                if (overlap.winner().run().equals(locks.node().run())) {
+                    wonConflict(LONGEST_WAIT);
+                }
+            });
+        }
+    }
+
+    /** Reports the start now, and once more after {@code losersScripts}: the loser does not wait for its last scripts. */
+    void wonConflict(Duration losersScripts) {
+        after(Duration.ZERO, this::reportStartAgain);
+        after(losersScripts, this::reportStartAgain);
+    }
+
+    private void reportStartAgain() {
+        Change last = latest.get();
+        if (last.started != null) {
+            Change again =
+                    new Change(variables(last.started, Map.of(CHANGE, "started", REASON, "conflict")), last.started);
+            if (latest.compareAndSet(last, again)) {
+                run(again, false);
+            }
+        }
     }
 
     /** Wraps {@code start} so that the script runs after the start and after the end. */
@@ -74,22 +117,16 @@ public final class ChangeHook {
         return term -> new FollowedChild(start.start(term), new FollowedChild.Follower() {
             @Override
             public CompletionStage<?> started() {
-                return run(term, Map.of(CHANGE, "started"));
+                return tell(variables(term, Map.of(CHANGE, "started")), term);
             }
 
             @Override
             public CompletionStage<?> ended(Exit exit, Optional<StopReason> asked) {
-                return run(
-                        term,
-                        Map.of(
-                                CHANGE,
-                                "ended",
-                                REASON,
-                                reason(exit, asked),
-                                STATUS,
-                                exit.status().isPresent()
-                                        ? Integer.toString(exit.status().getAsInt())
-                                        : ""));
+                String status = exit.status().isPresent()
+                        ? Integer.toString(exit.status().getAsInt())
+                        : "";
+                return tell(
+                        variables(term, Map.of(CHANGE, "ended", REASON, reason(exit, asked), STATUS, status)), null);
             }
         });
     }
@@ -99,23 +136,29 @@ public final class ChangeHook {
                 .orElse(exit.kind() == Kind.COMPLETED ? "completed" : "failed");
     }
 
-    private CompletionStage<?> run(Term term, Map<String, String> change) {
+    private static Map<String, String> variables(Term term, Map<String, String> change) {
         Map<String, String> variables = new HashMap<>(change);
         variables.put(KEY, term.key().toString());
         variables.put("HIGHLANDER_TOKEN", Long.toString(term.token()));
         variables.put(NODE, term.node());
-        return tell(variables);
+        return variables;
     }
 
     /** Completes after the first run of the script: nothing waits for a repetition. */
-    private CompletionStage<?> tell(Map<String, String> variables) {
-        int change = changes.incrementAndGet();
-        return CompletableFuture.runAsync(() -> run(change, variables, false), thread);
+    private CompletionStage<?> tell(Map<String, String> variables, @Nullable Term started) {
+        Change change = new Change(variables, started);
+        latest.set(change);
+        return CompletableFuture.runAsync(() -> run(change, false), thread);
     }
 
-    private void run(int change, Map<String, String> variables, boolean again) {
+    private void run(Change change, boolean again) {
+        if (change.started != null && !change.started.isHeld()) {
+            repeat(change); // After a freeze, another node may have reported its start before this one hears of its
+            // loss.
+            return;
+        }
         ProcessBuilder builder = launch.prepareTool().command("/bin/sh", "-c", SHELL, "highlander-on-change", script);
-        builder.environment().putAll(variables);
+        builder.environment().putAll(change.variables);
         try {
             Process process = builder.start();
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
@@ -127,13 +170,7 @@ public final class ChangeHook {
                     narrator.say("the script of --on-change ended with status " + AGAIN + ": repeating it every "
                             + PAUSE_SECONDS + " s until it ends with another");
                 }
-                // After close(), the executor rejects the repetition.
-                CompletableFuture.delayedExecutor(PAUSE_SECONDS, TimeUnit.SECONDS, thread)
-                        .execute(() -> {
-                            if (change == changes.get()) {
-                                run(change, variables, true);
-                            }
-                        });
+                repeat(change);
             } else if (process.exitValue() != 0) {
                 narrator.say("the script of --on-change ended with status " + process.exitValue());
             }
@@ -142,6 +179,20 @@ public final class ChangeHook {
         } catch (InterruptedException e) {
             throw new IllegalStateException("Nobody interrupts this thread.", e);
         }
+    }
+
+    private void repeat(Change change) {
+        after(Duration.ofSeconds(PAUSE_SECONDS), () -> {
+            if (change == latest.get()) {
+                run(change, true);
+            }
+        });
+    }
+
+    /** After {@link #close()}, the work is dropped. */
+    private void after(Duration time, Runnable work) {
+        CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS, thread)
+                .execute(work);
     }
 
     /** Waits for the last script. */

@@ -178,7 +178,10 @@ public final class Run {
         if (page != null) {
             highlander = highlander.listener(page);
         }
-        options.hook.ifPresent(hook -> hook.begin(key, locks.node().name()));
+        options.hook.ifPresent(hook -> {
+            hook.begin(key, locks.node().name());
+            hook.followConflicts(locks);
+        });
         Singleton started = highlander.start(
                 key,
                 highlander

@@ -3,17 +3,22 @@ package dev.highlander.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Term;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Key;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.StopReason;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,24 +27,68 @@ import org.junit.jupiter.api.io.TempDir;
 /** The script of the Kubernetes example once failed when one request did, and its Service led nowhere from then on. */
 @DisabledOnOs(OS.WINDOWS)
 class ChangeHookTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final Narrator narrator =
+            new Narrator(new PrintStream(OutputStream.nullOutputStream()), false, LogFormat.TEXT, Map.of());
+
     @TempDir
     private Path directory;
+
+    @AfterEach
+    void closeNarrator() {
+        narrator.close();
+    }
 
     @Test
     void a_script_that_asks_for_it_is_repeated_until_a_newer_change() throws Exception {
         Path log = Files.createFile(directory.resolve("log"));
-        Launch launch = new Launch(List.of("job"), List.of("job"), Set.of(), "");
-        try (Narrator narrator =
-                new Narrator(new PrintStream(OutputStream.nullOutputStream()), false, LogFormat.TEXT, Map.of())) {
-            ChangeHook hook = new ChangeHook("echo $HIGHLANDER_NODE >>" + log + "; exit 75", launch, narrator);
+        ChangeHook hook = hook("echo $HIGHLANDER_NODE >>" + log + "; exit 75");
 
-            hook.begin(Key.of("job"), "older");
-            hook.begin(Key.of("job"), "newer");
+        hook.begin(Key.of("job"), "older");
+        hook.begin(Key.of("job"), "newer");
 
-            await().atMost(Duration.ofMinutes(2))
-                    .until(() -> Files.readAllLines(log).size() >= 3);
-            hook.close();
-            assertThat(Files.readAllLines(log)).startsWith("older", "newer", "newer");
-        }
+        await().atMost(PATIENCE).until(() -> Files.readAllLines(log).size() >= 3);
+        hook.close();
+        assertThat(Files.readAllLines(log)).startsWith("older", "newer", "newer");
+    }
+
+    @Test
+    void the_winner_of_a_conflict_speaks_at_once_and_after_the_losers_scripts() throws Exception {
+        Path log = Files.createFile(directory.resolve("log"));
+        ChangeHook hook = hook("echo $HIGHLANDER_CHANGE $HIGHLANDER_REASON >>" + log);
+        Child child = hook.around(term -> new StubCommand()).start(term(true));
+        assertThat(child.started()).succeedsWithin(PATIENCE);
+
+        hook.wonConflict(Duration.ofMillis(50));
+
+        await().atMost(PATIENCE).until(() -> Files.readAllLines(log).size() == 3);
+        hook.close();
+        assertThat(Files.readAllLines(log)).containsExactly("started", "started conflict", "started conflict");
+    }
+
+    @Test
+    void a_node_that_has_lost_its_key_reports_no_start() throws Exception {
+        Path log = Files.createFile(directory.resolve("log"));
+        ChangeHook hook = hook("echo $HIGHLANDER_CHANGE >>" + log);
+        Child child = hook.around(term -> new StubCommand()).start(term(false));
+
+        child.kill(StopReason.LOST);
+
+        await().atMost(PATIENCE).until(() -> Files.readAllLines(log).contains("ended"));
+        hook.close();
+        assertThat(Files.readAllLines(log)).containsExactly("ended");
+    }
+
+    private ChangeHook hook(String script) {
+        return new ChangeHook(script, new Launch(List.of("job"), List.of("job"), Set.of(), ""), narrator);
+    }
+
+    private static Term term(boolean held) {
+        Map<String, Object> answers = Map.of("key", Key.of("job"), "node", "a", "token", 1L, "isHeld", held);
+        return (Term) Proxy.newProxyInstance(
+                Term.class.getClassLoader(),
+                new Class<?>[] {Term.class},
+                (proxy, method, arguments) -> answers.get(method.getName()));
     }
 }
