@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the state of a run by HTTP. It changes nothing, and shows no secret. */
 public final class StatusServer {
     private static final String OK = "200 OK";
     private static final String UNAVAILABLE = "503 Service Unavailable";
+    /** HAProxy checks with OPTIONS by default, so that method gets the route's status too. */
+    private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     private final HttpPort port;
     private volatile @Nullable Pages pages;
@@ -29,7 +32,7 @@ public final class StatusServer {
         byte[] bytes(boolean withBody) {
             String head = "HTTP/1.1 " + status + "\r\nContent-Type: " + type + "\r\nContent-Length: "
                     + body.getBytes(StandardCharsets.UTF_8).length
-                    + "\r\nAllow: GET, HEAD\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n";
+                    + "\r\nAllow: GET, HEAD, OPTIONS\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n";
             return (withBody ? head + body : head).getBytes(StandardCharsets.UTF_8);
         }
     }
@@ -71,8 +74,8 @@ public final class StatusServer {
         if (path.isEmpty()) {
             return Reply.error("400 Bad Request", "this is not an HTTP request");
         }
-        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return Reply.error("405 Method Not Allowed", "only GET and HEAD are answered");
+        if (!METHODS.contains(request.method())) {
+            return Reply.error("405 Method Not Allowed", "only GET, HEAD and OPTIONS are answered");
         }
         Pages present = pages;
         return present == null ? Reply.error(UNAVAILABLE, "starting") : answer(path.get(), present);
