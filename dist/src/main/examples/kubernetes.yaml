@@ -66,11 +66,12 @@ spec:
             - name: HIGHLANDER_ON_CHANGE
               value: |
                 case $HIGHLANDER_CHANGE in started) runs='"yes"' ;; *) runs=null ;; esac
+                case $KUBERNETES_SERVICE_HOST in *:*) api="[$KUBERNETES_SERVICE_HOST]" ;; *) api=$KUBERNETES_SERVICE_HOST ;; esac
                 dir=/var/run/secrets/kubernetes.io/serviceaccount
-                curl -fsS -m 4 -o /dev/null -X PATCH --cacert $dir/ca.crt \
+                curl -gfsS -m 4 -o /dev/null -X PATCH --cacert $dir/ca.crt \
                   -H "Authorization: Bearer $(cat $dir/token)" -H 'Content-Type: application/merge-patch+json' \
                   -d "{\"metadata\":{\"labels\":{\"runs-the-command\":$runs}}}" \
-                  "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/api/v1/namespaces/$(cat $dir/namespace)/pods/$HOSTNAME" ||
+                  "https://$api:$KUBERNETES_SERVICE_PORT/api/v1/namespaces/$(cat $dir/namespace)/pods/$HOSTNAME" ||
                   exit 75
           ports:
             - name: health

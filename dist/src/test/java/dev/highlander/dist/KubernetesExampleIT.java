@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -24,7 +25,8 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -44,10 +46,9 @@ class KubernetesExampleIT {
         Path account = Files.createDirectory(packaged.directory().resolve("account"));
         Files.writeString(account.resolve("token"), "a-token");
         Files.writeString(account.resolve("namespace"), "shop");
-        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server = HttpsServer.create();
         server.setHttpsConfigurator(new HttpsConfigurator(certificate(account)));
         server.createContext("/", this::answer);
-        server.start();
     }
 
     @AfterEach
@@ -70,7 +71,7 @@ class KubernetesExampleIT {
                 "-dname",
                 "CN=api",
                 "-ext",
-                "san=ip:127.0.0.1");
+                "san=ip:127.0.0.1,ip:::1");
         keytool(
                 tool,
                 "-exportcert",
@@ -109,15 +110,21 @@ class KubernetesExampleIT {
         exchange.close();
     }
 
-    @Test
-    void the_pod_has_a_label_while_the_command_runs() throws Exception {
+    /** Kubernetes gives an IPv6 address without the brackets that a URL needs. */
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "::1"})
+    void the_pod_has_a_label_while_the_command_runs(String host) throws Exception {
+        InetAddress address = InetAddress.getByName(host);
+        assumeTrue(NetworkInterface.getByInetAddress(address) != null, "this machine lacks the address " + host);
+        server.bind(new InetSocketAddress(address, 0), 0);
+        server.start();
         assumeTrue(packaged.works("command -v curl"), "no curl here");
-        packaged.with("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+        packaged.with("KUBERNETES_SERVICE_HOST", host)
                 .with(
                         "KUBERNETES_SERVICE_PORT",
                         Integer.toString(server.getAddress().getPort()))
                 .with("HOSTNAME", "mail-relay-1")
-                .with("no_proxy", "127.0.0.1");
+                .with("no_proxy", "*");
         String script = script().replace(ACCOUNT, "'" + packaged.directory().resolve("account") + "'")
                 .replace(" $dir/", " \"$dir\"/") // this directory has a blank in its name
                 .replace(" -m 4 ", " -m 100 "); // for a busy machine

@@ -38,6 +38,11 @@ public sealed interface LocationMessage {
             throw new IllegalArgumentException("The address of " + where.getHost()
                     + " has a user or a password. Leave them out, since all nodes read it.");
         }
+        String authority = where.getRawAuthority();
+        if (where.getHost() == null && authority != null && authority.matches("(\\p{XDigit}*:){2,8}[\\p{XDigit}.:]*")) {
+            throw new IllegalArgumentException("The address has the IPv6 host \"" + authority
+                    + "\" without brackets. Write it like http://[fd00::5]:8080.");
+        }
         return where;
     }
 
