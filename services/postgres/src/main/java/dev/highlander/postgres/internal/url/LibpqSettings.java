@@ -1,8 +1,7 @@
 package dev.highlander.postgres.internal.url;
 
+import dev.highlander.spi.TextFile;
 import java.io.File;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -150,13 +149,13 @@ final class LibpqSettings {
 
     /** Adds the settings of the first section of that name; false if there is none. */
     private boolean addService(String service, Path file) {
-        List<String> lines;
-        try {
-            lines = Files.readAllLines(file, StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "The service file " + file + " can't be read. Correct PGSERVICEFILE.", e);
-        }
+        List<String> lines = TextFile.read(
+                        file,
+                        PasswordFile.MOST_BYTES,
+                        why -> new IllegalArgumentException("The service file " + file + " can't be read: " + why
+                                + ". Correct it, or name another in PGSERVICEFILE."))
+                .lines()
+                .toList();
         boolean found = false;
         for (String each : lines) {
             String line = each.strip();

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param servers each host and its port, as written in a line of the file
  */
 public record PasswordFile(Path path, List<List<String>> servers) {
+    /** A larger file is not read. */
+    public static final int MOST_BYTES = 1 << 20;
+
     private static final Set<PosixFilePermission> OWNERS =
             Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
 
@@ -48,6 +51,9 @@ public record PasswordFile(Path path, List<List<String>> servers) {
             if (!isPrivate()) {
                 return name + " is ignored, since other users can read it: chmod 600 makes it private.";
             }
+            if (Files.size(path) > MOST_BYTES) {
+                return name + " is ignored, since it has more than " + MOST_BYTES + " bytes.";
+            }
             var unused = Files.readAllLines(path, StandardCharsets.UTF_8);
         } catch (CharacterCodingException e) {
             return name + " is not UTF-8.";
@@ -66,7 +72,7 @@ public record PasswordFile(Path path, List<List<String>> servers) {
     /** Returns no lines if other users can read the file, because libpq then ignores it. */
     private List<String> lines() {
         try {
-            return Files.isRegularFile(path) && isPrivate()
+            return Files.isRegularFile(path) && isPrivate() && Files.size(path) <= MOST_BYTES
                     ? Files.readAllLines(path, StandardCharsets.UTF_8)
                     : List.of();
         } catch (IOException e) {
