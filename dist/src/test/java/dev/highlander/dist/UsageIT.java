@@ -54,7 +54,7 @@ class UsageIT {
         run --key k --config /no/such -- x                 | 64  | The configuration file /no/such
         run --key k --postgres postgres://u:pw@h/d -- x    | 64  | The URL of --postgres has a password
         run --key k --local -- no-such-command             | 127 | The command no-such-command is not found. Give a program of the PATH or a path to one
-        run --key k --local -- /etc/passwd                 | 126 | The command /etc/passwd is not executable for this user. Make it so with chmod +x
+        run --key k --local -- /etc/passwd                 | 126 | The command /etc/passwd is not executable for this user. Run chmod +x on it
         explain --takeover-within 3s                       | 64  | --takeover-within: 2.55 × lease 10 s + poll 1.5 s ≤ 3 s does not hold
         """)
     void a_mistake_is_one_paragraph_with_the_remedy_and_the_documented_status(String line, int status, String expected)
@@ -69,10 +69,10 @@ class UsageIT {
         run --key k --lokal -- x                           | 64  | There is no option --lokal. Did you mean --local
         run --key= --local -- x                            | 64  | Invalid value for option '--key': The key is empty. Give it at least one visible character.
         run --key k --node <long> --local -- x             | 64  | Invalid value for option '--node': The node name "nnnnnnnnnnnnnnnnnnnn..." has 64 bytes. Use at most 63 bytes of UTF-8.
-        run --key k --lease 0s -- x                        | 64  | Invalid value for option '--lease': The duration 0s is zero. Use more than zero.
-        run --key k --lease 999999999999h -- x             | 64  | Invalid value for option '--lease': The duration 999999999999h is longer than can be counted. Use less than 292 years.
-        run --key k --grace 99999999999999999999s -- x     | 64  | Invalid value for option '--grace': The duration 99999999999999999999s is longer than can be counted.
-        run --key k --connect-timeout 5 -- x               | 64  | Invalid value for option '--connect-timeout': The duration 5 has no unit. Write a whole number and a unit
+        run --key k --lease 0s -- x                        | 64  | Invalid value for option '--lease': "0s" is too short. Write 1ms or more.
+        run --key k --lease 999999999999h -- x             | 64  | Invalid value for option '--lease': "999999999999h" is too long. Write less than 292 years.
+        run --key k --grace 99999999999999999999s -- x     | 64  | Invalid value for option '--grace': "99999999999999999999s" is too long.
+        run --key k --connect-timeout 5 -- x               | 64  | Invalid value for option '--connect-timeout': "5" has no unit. Write whole numbers with units
         run --key k -- x                                   | 64  | Nothing says where keys are kept. Give --locks URL, set DATABASE_URL in the environment, or give --local
         status                                             | 64  | Nothing says where keys are kept.
         status --local --interval 1s                       | 64  | --interval is the time between the looks of --watch

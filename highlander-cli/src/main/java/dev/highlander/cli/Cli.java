@@ -37,9 +37,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Parses a command line and runs its command. Reports each mistake in one paragraph. */
 final class Cli {
     private static final String OPTIONS =
-            "Options; --lease 30s, say, is also the variable HIGHLANDER_LEASE=30s, and the line lease=30s in the%n"
-                    + "file of --config, /etc/highlander/config by default. The command line counts before variables, and%n"
-                    + "these before the file.%n";
+            "Options. Each is also a variable and a line in the file of --config: --lease 30s is the same"
+                    + " as%nHIGHLANDER_LEASE=30s and lease=30s. The command line overrides variables, which"
+                    + " override the file.%nWrite a TIME as 500ms, 10s, 1h30m, 1d or PT10S.%n";
 
     private static final Set<String> NAME_COMES_FIRST =
             Set.of("where", "step-down", "move", "drain", "undrain", "pause", "resume");
@@ -306,13 +306,23 @@ final class Cli {
 
     private int failed(Exception e, CommandLine line) {
         if (e instanceof FailedException failed) {
-            tell("ERROR", e.getMessage() + (failed.status() == ExitStatus.USAGE ? " " + help(line) : ""));
+            String message = String.valueOf(e.getMessage());
+            tell(
+                    "ERROR",
+                    message
+                            + settings.sources(message)
+                            + (failed.status() == ExitStatus.USAGE ? " " + help(line) : ""));
             return failed.status();
         }
-        String bug = "This is a bug: " + e + ". Report it with what follows.";
+        String bug = "This is a bug: " + e + ". Report it with this stack trace.";
         StringWriter stack = new StringWriter();
         e.printStackTrace(new PrintWriter(stack, true));
-        tell("ERROR", bug + "\n" + stack);
+        if (format == LogFormat.JSON) {
+            tell("ERROR", bug + "\n" + stack);
+        } else {
+            tell("ERROR", bug);
+            err.print(PrintableText.stack(stack.toString()));
+        }
         return ExitStatus.INTERNAL;
     }
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "completion",
-        header = "Prints what makes bash and zsh complete commands and options.",
+        header = "Prints the completion script for bash and zsh.",
         footer = "  . <(highlander completion)     (in ~/.bashrc or ~/.zshrc)")
 final class CompletionCommand implements Callable<Integer> {
     private final PrintStream out;

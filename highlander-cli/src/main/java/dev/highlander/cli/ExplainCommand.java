@@ -32,12 +32,12 @@ import picocli.CommandLine.Option;
         customSynopsis = "highlander explain [--locks URL] [--lease TIME] [--grace TIME] [OPTIONS]%n",
         header = "Prints what a configuration guarantees and costs.",
         description = {
-            "Takes the options of run, and says what they come to: what becomes of the command when its node is stopped,"
-                    + " killed, frozen or cut off, and when the next node starts at most. All of it is computed, and needs"
-                    + " no database; with --connect it is also tried.",
+            "Takes the options of run. Shows what happens to the command when its node is stopped,"
+                    + " killed, frozen or cut off, and how long a takeover can take. The figures are computed"
+                    + " without a database. --connect also tries the connection.",
             "",
-            "With --takeover-within and --stop-within it makes sure of something: if the configuration can't keep it, it"
-                    + " says which inequality does not hold.%n",
+            "--takeover-within and --stop-within set limits. If the configuration exceeds one, the"
+                    + " command fails and shows the calculation.%n",
         },
         exitCodeList = {
             "0:the explanation is on standard output",
@@ -69,14 +69,15 @@ final class ExplainCommand extends PlaceCommand {
             names = "--takeover-within",
             paramLabel = "TIME",
             order = 50,
-            description = "Fail unless another node starts within this, whatever happens to one.")
+            description = "Fail unless another node takes over within this time after any failure.")
     private @Nullable Duration takeoverWithin;
 
     @Option(
             names = "--stop-within",
             paramLabel = "TIME",
             order = 51,
-            description = "Fail unless a node ends within this after a SIGTERM, such as terminationGracePeriodSeconds.")
+            description =
+                    "Fail unless a node ends within this time after a SIGTERM, such as terminationGracePeriodSeconds.")
     private @Nullable Duration stopWithin;
 
     @Option(names = "--connect", order = 52, description = "Also connect as a node does, and say what was found.")

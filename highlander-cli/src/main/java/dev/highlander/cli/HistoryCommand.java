@@ -15,10 +15,10 @@ import picocli.CommandLine.Option;
         customSynopsis = "highlander history [--locks URL] [--key KEY] [--limit N] [OPTIONS]%n",
         header = "Shows which node ran which key, when, and how each term ended.",
         description = {
-            "The latest terms come first, as the ledger has them. OUTCOME is held (it has not ended, as far as the ledger"
-                    + " knows), clean (the command was seen to be down before the key was given back), or lost (the node"
-                    + " crashed, hung or was cut off, and a later term began). STATUS is the exit status of the command. A - stands"
-                    + " for what is not known.%n",
+            "Reads the ledger, and shows the latest terms first. OUTCOME is held (it has not ended, as"
+                    + " far as the ledger knows), clean (the command had stopped before the key was released), or"
+                    + " lost (the node crashed, hung or was cut off, and a later term began). STATUS is the exit"
+                    + " status of the command. A - means unknown.%n",
         },
         exitCodeList = {
             "0:the history is on standard output",
@@ -34,7 +34,7 @@ final class HistoryCommand extends PlaceCommand {
     @Option(names = "--key", paramLabel = "KEY", order = 1, description = "Show this key only.")
     private @Nullable Key key;
 
-    @Option(names = "--limit", paramLabel = "N", order = 20, description = "Show at most so many terms. Default: 20.")
+    @Option(names = "--limit", paramLabel = "N", order = 20, description = "Show at most this many terms. Default: 20.")
     private int limit = 20;
 
     @Option(names = "--json", order = 21, description = "Write JSON instead of a table.")
@@ -43,7 +43,7 @@ final class HistoryCommand extends PlaceCommand {
     @Override
     public Integer call() {
         if (limit < 1) {
-            throw FailedException.usage("--limit " + limit + " would show nothing. Give a number from 1 on.");
+            throw FailedException.usage("--limit " + limit + " would show nothing. Give 1 or more.");
         }
         List<HistoryText.Row> rows = place().ledger()
                 .orElseThrow(() -> FailedException.usage("There is no history with " + where.shown()

@@ -111,15 +111,15 @@ final class ManPage {
     private void environment() {
         item(
                 "HIGHLANDER_LEASE, HIGHLANDER_CONNECT_TIMEOUT, ...",
-                "Each option is also a variable, and a line of the file of --config: --lease 30s is HIGHLANDER_LEASE=30s,"
-                        + " and lease=30s. The command line counts before variables, and these before the file.");
-        item("DATABASE_URL", "Where keys are kept, unless an option says so.");
-        item("PGHOST, PGPORT, PGSSLMODE, ...", "What a URL of the form postgres:// leaves open, as for psql.");
+                "Each option is also a variable, and a line of the file of --config: --lease 30s is"
+                        + " HIGHLANDER_LEASE=30s, and lease=30s. The command line overrides variables, which override"
+                        + " the file.");
+        item("DATABASE_URL", "The Postgres that keeps the keys, unless an option names a lock service.");
+        item("PGHOST, PGPORT, PGSSLMODE, ...", "Defaults for the parts that a postgres:// URL omits, as in psql.");
         item(
                 "PGPASSWORD, PGPASSFILE",
-                "The database's password, where its URL has none, and the file where else it is looked for. Default:"
-                        + " ~/.pgpass.");
-        item("HIGHLANDER_KEY, HIGHLANDER_TOKEN, HIGHLANDER_NODE", "What the command finds in its environment.");
+                "The database's password if its URL has none, and the password file. Default: ~/.pgpass.");
+        item("HIGHLANDER_KEY, HIGHLANDER_TOKEN, HIGHLANDER_NODE", "Highlander sets these variables for the command.");
         item(
                 "HIGHLANDER_JAVA_HOME",
                 "The Java to use, 17 or newer. Default: that of JAVA_HOME, or if that is older or missing, the one of the"
@@ -127,8 +127,8 @@ final class ManPage {
         item("JAVA_HOME", "The Java to use if HIGHLANDER_JAVA_HOME is not set.");
         item(
                 "HIGHLANDER_CACHE",
-                "Where the archive of classes is from which Java starts faster. Default: highlander in"
-                        + " XDG_CACHE_HOME or ~/.cache. Empty: none.");
+                "The directory of the class archive, which speeds up the start of Java. Default: highlander"
+                        + " in XDG_CACHE_HOME or ~/.cache. Empty: none.");
         item("HIGHLANDER_JAVA_OPTIONS", "More options for Java, split at spaces.");
     }
 

@@ -24,10 +24,11 @@ import picocli.CommandLine.Command;
  */
 @Command(
         name = "prepare",
-        header = "Makes the archive of classes from which highlander starts faster.",
-        description = "The first start makes it too, in the background, where the cache directory can be written:"
-                + " HIGHLANDER_CACHE, or else highlander in the user's cache. Use this when an image or a package is"
-                + " built. The launcher does it: without the launcher there is no archive.%n",
+        header = "Creates the class archive, which speeds up the start of highlander.",
+        description = "Use this command when you build an image or a package. Otherwise the first start creates the"
+                + " archive in the background, if the cache directory is writable. That directory is"
+                + " HIGHLANDER_CACHE, or else highlander in the user's cache. Only the launcher creates and"
+                + " uses an archive.%n",
         exitCodeList = {
             "0:the archive is made",
             "69:there is no Java, or no directory that can be written",

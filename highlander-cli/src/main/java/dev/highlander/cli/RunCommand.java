@@ -38,29 +38,30 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "run",
         customSynopsis = "highlander run --key KEY [--locks URL] [OPTIONS] [--] COMMAND [ARGS...]%n",
-        header = "Runs a command on one node at a time, of all the nodes that are given the same key.",
+        header = "Runs a command on one node at a time, among all nodes with the same key.",
         description = {
-            "Waits until this node holds the key, runs the command, and sees it stopped before any other node can start"
-                    + " theirs. When the key is lost (the database can't be reached, say) the command is stopped within"
-                    + " the lease, killed if need be, and this node stands by again; that goes on for ever, however long"
-                    + " an outage lasts. When the command ends by itself, the key is released and this node ends with the"
-                    + " command's status (--restart runs it again, on any node). If other nodes stand by, the next one"
-                    + " runs the command, unless --once-per finds that it has already succeeded.",
+            "Waits until this node holds the key, then runs the command. The command stops before another"
+                    + " node can start it. If the key is lost, for example because the database is unreachable, the"
+                    + " command is stopped or killed within the lease. This node then stands by again, however long"
+                    + " the outage lasts. When the command ends by itself, the key is released and highlander ends"
+                    + " with the command's status (--restart runs it again, on any node). If other nodes stand by,"
+                    + " the next one runs the command, unless --once-per finds that it has already succeeded.",
             "",
-            "The command has the standard streams of this one, and HIGHLANDER_KEY, HIGHLANDER_TOKEN (a number that grows"
-                    + " with each term, for resources that can refuse an older one) and HIGHLANDER_NODE in its"
-                    + " environment.",
+            "The command has highlander's standard streams, and HIGHLANDER_KEY, HIGHLANDER_TOKEN (a"
+                    + " number that grows with each term, for resources that can refuse an older one) and"
+                    + " HIGHLANDER_NODE in its environment.",
             "",
-            "SIGTERM and SIGINT stop the command: it is sent the same and, after the grace, SIGKILL; a second SIGINT"
-                    + " kills it at once. The key is released when it is dead. SIGHUP, SIGUSR1, SIGUSR2, SIGALRM,"
-                    + " SIGWINCH, SIGURG, SIGPWR and, without a terminal, SIGTTIN and SIGTTOU are handed on to the command."
-                    + " While no command runs, SIGHUP ends"
-                    + " highlander if it has a terminal.",
+            "SIGTERM and SIGINT stop the command: it gets the same signal, and SIGKILL after the grace. A"
+                    + " second SIGINT kills it at once. The key is released when the command is dead. SIGHUP,"
+                    + " SIGUSR1, SIGUSR2, SIGALRM, SIGWINCH, SIGURG, SIGPWR and, without a terminal, SIGTTIN and"
+                    + " SIGTTOU are forwarded to the command. While no command runs, SIGHUP ends highlander if it"
+                    + " has a terminal.",
             "",
-            "The command is all that it starts, daemons too: what it leaves behind when it ends is stopped like itself"
-                    + " before the key is released. On Linux a guard, a process of its own, kills all of it if highlander"
-                    + " is killed, and at the end of the lease if highlander is frozen; --guard-by says how it finds it."
-                    + " Elsewhere there is no guard, and a command outlives a killed highlander.%n",
+            "The command includes all processes that it starts, even daemons. Processes that it leaves"
+                    + " behind are stopped before the key is released. On Linux a separate process, the guard,"
+                    + " kills them all if highlander is killed, or at the end of the lease if highlander is frozen."
+                    + " --guard-by says how the guard finds them. Elsewhere there is no guard, and a command"
+                    + " outlives a killed highlander.%n",
         },
         exitCodeList = {
             "n:the command's own status, also after a signal to highlander",
@@ -68,10 +69,10 @@ import picocli.CommandLine.Parameters;
             "64:the command line, a variable or the configuration file is wrong",
             "69:the lock service could not be used within --connect-timeout",
             "70:a bug in highlander",
-            "71:the system refused highlander what it needs for itself, such as a guard for the command or the port"
-                    + " of --http",
+            "71:the system refused a resource that highlander needs, such as a guard for the command or"
+                    + " the port of --http",
             "75:with --if-free: another node holds the key, or the key is paused or this node drained",
-            "78:the lock service refused this node when it first connected, and will until somebody changes something",
+            "78:the lock service refused this node when it first connected, and retrying won't help",
             "124:the command was not ready within --ready-timeout",
             "126:the command is not executable",
             "127:the command is not found",
@@ -90,7 +91,7 @@ final class RunCommand extends PlaceCommand {
             names = "--key",
             paramLabel = "KEY",
             order = 1,
-            description = "What must be unique: a text, #N for a 64-bit number, or #N:M for a pair of 32-bit numbers.")
+            description = "The key to claim: a text, #N for a 64-bit number, or #N:M for a pair of 32-bit numbers.")
     private @Nullable Key key;
 
     @Mixin
@@ -100,8 +101,8 @@ final class RunCommand extends PlaceCommand {
             names = "--address",
             paramLabel = "URL",
             order = 24,
-            description = "Where the command can be called while it runs here, such as http://10.0.0.5:8080."
-                    + " 'highlander where' and other nodes find it there.")
+            description = "The address at which others can call the command while it runs here, such as"
+                    + " http://10.0.0.5:8080. 'highlander where' shows it.")
     private @Nullable URI address;
 
     @Mixin

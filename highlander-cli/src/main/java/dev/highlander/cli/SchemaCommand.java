@@ -22,12 +22,13 @@ import picocli.CommandLine.Option;
                 + " [--grant-to ROLE[,ROLE]]%n",
         header = "Prints the statements that make the tables of highlander.",
         description = {
-            "For whoever makes tables in your database, or for Flyway or Liquibase. Nothing is connected to.",
+            "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
+                    + " does not connect.",
             "",
-            "Without --database these are the statements for the ledger of a namespace on Postgres, and for the"
-                    + " tables beside it. They may be executed"
-                    + " again, and while nodes run: what is there stays, but for the longest lease, which they raise. With"
-                    + " --database they make the tables in which --jdbc keeps keys, and are executed once.%n",
+            "Without --database these are the statements for the ledger of a namespace on Postgres, and"
+                    + " for the tables beside it. You can execute them again, even while nodes run: they keep"
+                    + " existing data, and only raise the longest lease. With --database the statements create the"
+                    + " tables in which --jdbc keeps keys. Execute those once.%n",
         },
         exitCodeList = {
             "0:the statements are on standard output",
@@ -47,7 +48,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             names = "--namespace",
             paramLabel = "NAME",
             order = 1,
-            description = "The namespace whose ledger it is. Default: default.")
+            description = "The namespace of the ledger. Default: default.")
     private Namespace namespace = Namespace.DEFAULT;
 
     @Option(
@@ -84,8 +85,8 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             names = "--config",
             paramLabel = "FILE",
             order = 80,
-            description = "Read options from this file: a line name=value each, named as here without the dashes."
-                    + " Default: /etc/highlander/config, if it is there.")
+            description = "Read options from this file: one name=value on each line, with the names of these options"
+                    + " without the dashes. Default: /etc/highlander/config, if it exists.")
     @SuppressWarnings("UnusedVariable") // Settings reads it by name, before parsing is complete.
     private @Nullable Path config;
 

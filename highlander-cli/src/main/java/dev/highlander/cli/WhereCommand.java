@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "highlander where KEY [--locks URL] [OPTIONS]%n",
         header = "Shows which node runs a key, and at which address it can be called.",
         description = {
-            "ADDRESS is what the node has published with --address, or '-' if there is none or the node can't be asked.%n",
+            "ADDRESS is the node's --address, or '-' if there is none or the node can't be asked.%n",
         },
         exitCodeList = {
             "0:the answer is on standard output",

@@ -69,42 +69,42 @@ class CliTest {
             run --key #x --local -- x                | Invalid value for option '--key': The key "#x" begins with # but is not a number.
             run --key k --node a<nl>b --local -- x   | Invalid value for option '--node': The node name has a control character
             run --key k --namespace= --local -- x    | Invalid value for option '--namespace': The namespace is empty.
-            run --key k --lease 0s -- x              | Invalid value for option '--lease': The duration 0s is zero. Use more than zero.
-            run --key k --lease 100ms -- x           | Invalid value for option '--lease': A lease of 100 ms is out of range. Use 500 ms to 60 minutes; 10 seconds suits most.
-            run --key k --lease 999999999999h -- x   | Invalid value for option '--lease': The duration 999999999999h is longer than can be counted.
-            run --key k --lease ten -- x             | Invalid value for option '--lease': "ten" is no duration. Write
-            run --key k --connect-timeout 5 -- x     | Invalid value for option '--connect-timeout': The duration 5 has no unit. Write a whole number and a unit, such as 500ms, 10s, 2m or 1h.
-            run --key k --connect-timeout -1s -- x   | Invalid value for option '--connect-timeout': The duration -1s is negative. Use more than zero.
-            run --key k --connect-timeout 99999999999999h -- x | Invalid value for option '--connect-timeout': The duration 99999999999999h is longer than can be counted.
+            run --key k --lease 0s -- x              | Invalid value for option '--lease': "0s" is too short. Write 1ms or more.
+            run --key k --lease 100ms -- x           | Invalid value for option '--lease': "100ms" is out of range. Write a lease from 500ms to 1h; 10s suits most.
+            run --key k --lease 999999999999h -- x   | Invalid value for option '--lease': "999999999999h" is too long.
+            run --key k --lease ten -- x             | Invalid value for option '--lease': "ten" is not a duration. Write
+            run --key k --connect-timeout 5 -- x     | Invalid value for option '--connect-timeout': "5" has no unit. Write whole numbers with units, such as 500ms, 10s, 1h30m or 1d.
+            run --key k --connect-timeout -1s -- x   | Invalid value for option '--connect-timeout': "-1s" is negative.
+            run --key k --connect-timeout 99999999999999h -- x | Invalid value for option '--connect-timeout': "99999999999999h" is too long.
             run --key k --restart maybe -- x         | Invalid value for option '--restart': There is no "maybe". Write always, on-failure or never.
-            run --key k --restart always --backoff 2s..1s -- x | Invalid value for option '--backoff': A backoff from 2 s to 1 s is out of range. Use more than zero first
-            run --key k --backoff 0s -- x            | Invalid value for option '--backoff': The duration 0s is zero.
-            run --key k --backoff 1s..99999999999999h -- x | Invalid value for option '--backoff': The duration 99999999999999h is longer than can be counted.
-            run --key k --backoff 1s..25h -- x       | Invalid value for option '--backoff': A backoff from 1 s to 25 h is out of range.
+            run --key k --restart always --backoff 2s..1s -- x | Invalid value for option '--backoff': "2s..1s" is out of range. Write the shorter time first
+            run --key k --backoff 0s -- x            | Invalid value for option '--backoff': "0s" is too short.
+            run --key k --backoff 1s..99999999999999h -- x | Invalid value for option '--backoff': "99999999999999h" is too long.
+            run --key k --backoff 1s..25h -- x       | Invalid value for option '--backoff': "1s..25h" is out of range.
             run --key k --local --backoff 1s -- x    | --backoff has no meaning without --restart, since the command is never run again. Give --restart too, or leave it out.
             run --key k --local --ready-timeout 1s -- x | --ready-timeout has no meaning without --ready-when. Give both, or leave it out.
-            run --key k --ready-timeout soon -- x    | Invalid value for option '--ready-timeout': "soon" is no duration.
-            run --key k --ready-when 8080 -- x       | Invalid value for option '--ready-when': "8080" is nothing to wait for. Write line:TEXT for a line of standard output with that text, port:8080
-            run --key k --ready-when http://h/ -- x  | Invalid value for option '--ready-when': "http://..." is nothing to wait for.
+            run --key k --ready-timeout soon -- x    | Invalid value for option '--ready-timeout': "soon" is not a duration.
+            run --key k --ready-when 8080 -- x       | Invalid value for option '--ready-when': "8080" is not a sign of readiness. Write line:TEXT for a line of standard output with that text, port:8080
+            run --key k --ready-when http://h/ -- x  | Invalid value for option '--ready-when': "http://..." is not a sign of readiness.
             run --key k --ready-when line: -- x      | Invalid value for option '--ready-when': After line: there is nothing. Write the text of a line after it.
             run --key k --ready-when line:a<nl>b -- x | Invalid value for option '--ready-when': After line: there is a character that can't be in it
             run --key k --ready-when port:0 -- x     | Invalid value for option '--ready-when': "0" has no port from 1 to 65535. Write port:8080 or port:HOST:8080.
             run --key k --ready-when port:h:65536 -- x | Invalid value for option '--ready-when': "h:65536" has no port
             run --key k --ready-when port:x -- x     | Invalid value for option '--ready-when': "x" has no port
-            run --key k --http web -- x              | Invalid value for option '--http': "web" is no address. Write 8080 for a port of this machine only, or 0.0.0.0:8080 for all others as well.
-            run --key k --http 65536 -- x            | Invalid value for option '--http': "65536" is no address.
-            run --key k --http :8080 -- x            | Invalid value for option '--http': ":8080" is no address.
+            run --key k --http web -- x              | Invalid value for option '--http': "web" is not an address. Write 8080 to answer this machine only, or 0.0.0.0:8080 to answer all machines.
+            run --key k --http 65536 -- x            | Invalid value for option '--http': "65536" is not an address.
+            run --key k --http :8080 -- x            | Invalid value for option '--http': ":8080" is not an address.
             run --key k --local --http no.such.host.invalid:1 -- sh | The host of --http, no.such.host.invalid, is unknown.
             run --key k --log xml -- x               | Invalid value for option '--log': There is no "xml". Write text or json.
-            run --key k --cluster c --quorum most -- x | Invalid value for option '--quorum': "most" is no number. Write a whole one, such as 3.
-            history --limit 9999999999               | Invalid value for option '--limit': "9999999999" is no number.
-            run --key k --grace 0s -- x              | Invalid value for option '--grace': The duration 0s is zero.
+            run --key k --cluster c --quorum most -- x | Invalid value for option '--quorum': "most" is not a number. Write a whole number, such as 3.
+            history --limit 9999999999               | Invalid value for option '--limit': "9999999999" is not a number.
+            run --key k --grace 0s -- x              | Invalid value for option '--grace': "0s" is too short.
             run --key k --on-loss stop --local -- x  | Invalid value for option '--on-loss': There is no "stop". Write term or kill.
             run --key k --guard-by sth --local -- x | Invalid value for option '--guard-by': There is no "sth". Write auto, cgroup, namespace or portable.
             run --key k --listen 7000 -- x           | Invalid value for option '--listen': "7000" is not a numeric address with a port. Give an address of this machine, not a name, such as 10.0.0.5:7000 or [fd00::5]:7000.
             run --key k --listen 0.0.0.0:7000 -- x   | Invalid value for option '--listen': Other nodes can't connect to 0.0.0.0, which stands for all addresses of a machine. Give the one at which other nodes reach this machine.
             run --key k --listen 10.0.0.5:7000 --local -- true | --listen has no meaning with --local: nodes on other machines don't share its lock files. Leave it out.
-            run --key k --local --grace 25h -- x     | --grace is 25 h. Use a day at most.
+            run --key k --local --grace 25h -- x     | Invalid value for option '--grace': "25h" is too long. Write at most 1d.
             run --key k -- x                         | Nothing says where keys are kept. Give --locks URL, set DATABASE_URL in the environment, or give --local for this machine alone.
             run --key k --local --postgres u -- x    | Both --local and --postgres are given. Give one of them.
             run --key k --jdbc mysql://u:p@h/d -- x  | Invalid value of --jdbc: Tables need a JDBC URL. Write one such as jdbc:mysql://host/database,
@@ -216,7 +216,7 @@ class CliTest {
 
         assertThat(err())
                 .isEqualTo(
-                        "highlander: The command no-such?command is not found. Give a program of the PATH or a path to"
+                        "highlander: The command no-such\\ncommand is not found. Give a program of the PATH or a path to"
                                 + " one; for a shell's own commands give sh -c '...'.\n");
         assertThat(directory).isEmptyDirectory();
     }
@@ -229,8 +229,7 @@ class CliTest {
 
         assertThat(err())
                 .isEqualTo("highlander: The command " + file
-                        + " is not executable for this user. Make it so with chmod +x, or give the program that reads it"
-                        + " first.\n");
+                        + " is not executable for this user. Run chmod +x on it, or put its interpreter before it.\n");
     }
 
     @Test

@@ -146,7 +146,7 @@ class HttpRunTest {
 
         HttpResponse<String> post = ask(run, "POST", "/state");
         assertThat(post.statusCode()).isEqualTo(405);
-        assertThat(post.headers().firstValue("Allow")).contains("GET, HEAD");
+        assertThat(post.headers().firstValue("Allow")).contains("GET, HEAD, OPTIONS");
         assertThat(status(run, "/etc/passwd")).isEqualTo(404);
         HttpResponse<String> head = ask(run, "HEAD", "/health");
         assertThat(head.statusCode()).isEqualTo(200);
@@ -187,8 +187,8 @@ class HttpRunTest {
 
             assertThat(run.await()).isEqualTo(71);
             assertThat(run.err())
-                    .containsExactly("highlander: Nobody can listen at 127.0.0.1:" + taken.getLocalPort()
-                            + ", as --http wants: Address already in use. Give another port, or an address that this"
+                    .containsExactly("highlander: Highlander can't listen at 127.0.0.1:" + taken.getLocalPort()
+                            + " for --http: Address already in use. Give another port, or an address that this"
                             + " machine has.");
             assertThat(run.out()).isEmpty();
         }

@@ -46,9 +46,9 @@ class OtherFormsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            key="relay"         | has quotes around key, which would belong to the value. Leave them out, or write \\"
-            key = 'relay'       | has quotes around key, which would belong to the value. Leave them out, or write \\'
-            key=relay # here    | has a comment behind key, which would belong to the value. Give it a line of its own,
+            key="relay"         | has quotes around key, which would become part of the value. Leave them out, or write \\"
+            key = 'relay'       | has quotes around key, which would become part of the value. Leave them out, or write \\'
+            key=relay # here    | has a comment after key, which would become part of the value. Give it a line of its own,
             """)
     void what_other_forms_have_is_refused(String line, String expected) throws IOException {
         assertThat(cli(Map.of()).run("status", "--config", file(line))).isEqualTo(ExitStatus.USAGE);
@@ -71,6 +71,6 @@ class OtherFormsTest {
         assertThat(cli(Map.of("HIGHLANDER_KEY", "\"relay\"")).run("status")).isEqualTo(ExitStatus.USAGE);
 
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .contains("The value of HIGHLANDER_KEY is in quotes, which would belong to it.");
+                .contains("The value of HIGHLANDER_KEY is in quotes, which would become part of it.");
     }
 }

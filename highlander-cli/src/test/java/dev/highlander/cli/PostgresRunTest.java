@@ -181,7 +181,7 @@ class PostgresRunTest {
         assertThat(run.err().get(1))
                 .isEqualTo(
                         "highlander: job: gave up, since the lock service could not be used within 15 s [UNREACHABLE]."
-                                + " Put that right, or give --connect-timeout more time, or 0 to try for ever.");
+                                + " Fix that, or give --connect-timeout more time, or 0 to try for ever.");
     }
 
     @Test

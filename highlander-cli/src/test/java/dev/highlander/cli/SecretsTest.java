@@ -144,7 +144,7 @@ class SecretsTest {
         assertThat(refused.err())
                 .containsExactly("highlander: The URL of --postgres has a password, and every user of this machine can"
                         + " read the command line. Put the URL into DATABASE_URL or into a file that --config names, or"
-                        + " the password into ~/.pgpass or PGPASSWORD. If nobody else is here,"
+                        + " the password into ~/.pgpass or PGPASSWORD. If this machine has no other users,"
                         + " --allow-visible-password accepts it. 'highlander run --help' shows all options.");
 
         run(Map.of(), "--postgres", url, "--allow-visible-password").awaitOut("up ");

@@ -256,27 +256,29 @@ class SettingsTest {
     void a_bad_value_is_named_by_where_it_comes_from() throws IOException {
         environment.put("HIGHLANDER_LEASE", "ten");
         assertThat(run("run", "--key", "k", "--", "x")).isEqualTo(64);
-        assertThat(error()).startsWith("highlander: Invalid value of HIGHLANDER_LEASE: \"ten\" is no duration. Write");
+        assertThat(error())
+                .startsWith("highlander: Invalid value of HIGHLANDER_LEASE: \"ten\" is not a duration. Write");
 
         errors.clear();
         environment.clear();
         String file = file("grace=0s");
         assertThat(run("run", "--key", "k", "--config", file, "--", "x")).isEqualTo(64);
         assertThat(error()).startsWith("highlander: Invalid value of grace in " + file.substring(0, 20));
-        assertThat(error()).contains("The duration 0s is zero.");
+        assertThat(error()).contains("\"0s\" is too short.");
     }
 
     @Test
     void a_bad_flag_is_named_too() {
         environment.put("HIGHLANDER_LOCAL", "yes");
         assertThat(run("status")).isEqualTo(64);
-        assertThat(error()).startsWith("highlander: Invalid value of HIGHLANDER_LOCAL: write true or false. ");
+        assertThat(error())
+                .startsWith("highlander: Invalid value of HIGHLANDER_LOCAL: write true or false instead of ");
 
         errors.clear();
         environment.put("HIGHLANDER_LOCAL", "true");
         environment.put("HIGHLANDER_VERBOSE", "3");
         assertThat(run("status")).isEqualTo(64);
-        assertThat(error()).startsWith("highlander: Invalid value of HIGHLANDER_VERBOSE: write 0, 1 or 2. ");
+        assertThat(error()).startsWith("highlander: Invalid value of HIGHLANDER_VERBOSE: write 0, 1 or 2 instead of ");
     }
 
     @Test
@@ -306,7 +308,8 @@ class SettingsTest {
     void an_unusable_file_is_refused() throws IOException {
         String absent = directory.resolve("absent").toString();
         assertThat(run("status", "--config", absent)).isEqualTo(64);
-        assertThat(error()).contains("can't be used: there is no such file. Correct it, or give --config another one.");
+        assertThat(error())
+                .contains("can't be used: there is no such file. Correct it, or give --config another file.");
 
         errors.clear();
         assertThat(run("status", "--config", directory.toString())).isEqualTo(64);
@@ -345,7 +348,7 @@ class SettingsTest {
         value("run", "lease", List.of());
 
         assertThat(error())
-                .isEqualTo("highlander: The variable HIGHLANDER_LEASSE is no option's and does nothing. Did you mean"
+                .isEqualTo("highlander: The variable HIGHLANDER_LEASSE matches no option, and is ignored. Did you mean"
                         + " HIGHLANDER_LEASE?");
     }
 

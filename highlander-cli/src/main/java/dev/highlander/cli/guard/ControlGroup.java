@@ -135,7 +135,7 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
         } catch (NoSuchFileException e) {
             return true; // the guard has removed the group
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "It can't be read whether the control group " + directory + " is empty.", e);
+            LOG.log(Level.WARNING, "Highlander can't tell whether the control group " + directory + " is empty.", e);
             return false;
         }
     }

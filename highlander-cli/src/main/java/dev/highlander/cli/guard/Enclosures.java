@@ -42,7 +42,7 @@ interface Enclosures {
             return ControlGroups.open();
         } catch (IOException e) {
             System.getLogger("dev.highlander.cli")
-                    .log(Level.INFO, "There can be no control group for the command, since {0}.", e.getMessage());
+                    .log(Level.INFO, "A control group for the command is unavailable, since {0}.", e.getMessage());
             return PortableEnclosures.open(environment);
         }
     }

@@ -46,7 +46,7 @@ enum GuardChoice {
     FailedException refused(IOException why) {
         return new FailedException(
                 ExitStatus.SYSTEM,
-                "--guard-by " + name().toLowerCase(Locale.ROOT) + " can't be had here, since " + why.getMessage()
-                        + ". Change that, or leave --guard-by out for the strongest means there is.");
+                "--guard-by " + name().toLowerCase(Locale.ROOT) + " is unavailable here, since " + why.getMessage()
+                        + ". Fix that, or leave --guard-by out to let highlander choose.");
     }
 }

@@ -21,9 +21,8 @@ public final class GuardOptions implements Settings.Aware {
             order = 35,
             converter = OfOnLoss.class,
             completionCandidates = OfOnLoss.class,
-            description =
-                    "How the command is stopped when the key is lost: term, it is sent SIGTERM and has the grace, but"
-                            + " at most 0.3 of the lease; or kill, at once. Default: term.")
+            description = "How the command is stopped when the key is lost. term sends SIGTERM and allows the grace,"
+                    + " but at most 0.3 of the lease. kill sends SIGKILL at once. Default: term.")
     private OnLoss onLoss = OnLoss.TERM;
 
     @Option(
@@ -32,23 +31,22 @@ public final class GuardOptions implements Settings.Aware {
             order = 36,
             converter = OfGuard.class,
             completionCandidates = OfGuard.class,
-            description =
-                    "How the command's processes are held together. cgroup: a control group, which nothing leaves"
-                            + " unless it may move processes between groups; needs one that can be written. namespace: a process"
-                            + " id namespace, which nothing leaves at all; the command sees other process ids, only its own"
-                            + " processes, and for an ordinary user a user namespace. portable: the environment, the parents and a"
-                            + " mark in the limits of processes; without prlimit there is no mark, and one that clears or overwrites"
-                            + " its environment and also leaves its parent is not found. Default: auto, which is cgroup where it can be had, and else portable.")
+            description = "How the guard finds the command's processes. cgroup needs a writable control group; only a"
+                    + " process with the right to change groups can escape. namespace uses a process id namespace,"
+                    + " which no process can escape. The command then sees only its own processes, under other ids,"
+                    + " and an ordinary user also gets a user namespace. portable finds processes by their"
+                    + " environment, their parents and a mark in their limits. Without prlimit it misses a process"
+                    + " that both replaces its environment and leaves its parent. Default: auto, which is cgroup if"
+                    + " available, and otherwise portable.")
     private GuardChoice choice = GuardChoice.AUTO;
 
     @Option(
             names = "--listen",
             paramLabel = "ADDRESS:PORT",
             order = 37,
-            description =
-                    "Have the guard listen at this literal address of this machine, and ask the guards of other nodes"
-                            + " that do: when one is killed with its command, another takes over at once. The guard is a small"
-                            + " JVM then. Default: nowhere.")
+            description = "Let the guard listen at this IP address of this machine, and ask the listening guards of"
+                    + " other nodes. If a node is killed with its command, another one then takes over at once. The"
+                    + " guard runs as a small JVM. Default: nowhere.")
     private @Nullable ListenAddress listen;
 
     private Settings settings = Settings.none();

@@ -98,7 +98,7 @@ public final class Guards {
         } else {
             listenAt(address);
         }
-        LOG.log(Level.INFO, "The means that hold them together: {0}.", found);
+        LOG.log(Level.INFO, "The guard finds processes by {0}.", found);
     }
 
     Enclosures enclosures() {

@@ -76,7 +76,7 @@ final class PidNamespaces implements Enclosures {
     private static String tool(String name, Map<String, String> environment) throws IOException {
         Path found = Program.find(name, environment).orElse(null);
         if (found == null) {
-            throw new IOException("there is no " + name + " on the PATH; it is of util-linux");
+            throw new IOException("there is no " + name + " on the PATH; install util-linux");
         }
         return found.toString();
     }

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
  *
  * @param path the file
  * @param values its values, by the names of the options without dashes
+ * @param source the option or variable that names the file
  */
-record ConfigFile(Path path, Properties values) {
+record ConfigFile(Path path, Properties values, String source) {
     private static final int MAX_BYTES = 1 << 20;
     private static final Pattern LINE = Pattern.compile("\\s*([^\\s=:#!][^\\s=:]*)\\s*[=:]?\\s*(.*)");
     private static final Pattern COMMENT = Pattern.compile("\\s#");
@@ -28,8 +29,8 @@ record ConfigFile(Path path, Properties values) {
      * @param known the names that it may contain
      * @throws FailedException if it can't be read, or contains anything else
      */
-    static ConfigFile read(Path path, Set<String> known) {
-        ConfigFile file = new ConfigFile(path, once(path));
+    static ConfigFile read(Path path, Set<String> known, String source) {
+        ConfigFile file = new ConfigFile(path, once(path), source);
         String text = TextFile.read(path, MAX_BYTES, file::unusable);
         file.refuseOtherForms(text);
         try {
@@ -46,7 +47,7 @@ record ConfigFile(Path path, Properties values) {
 
     private FailedException unusable(String why) {
         return FailedException.usage("The configuration file " + PrintableText.of(path.toString()) + " can't be used: "
-                + why + ". Correct it, or give --config another one.");
+                + why + ". Correct it, or give " + source + " another file.");
     }
 
     /**
@@ -61,7 +62,7 @@ record ConfigFile(Path path, Properties values) {
                 String value = setting.group(2).strip();
                 if (COMMENT.matcher(value).find()) {
                     throw otherForm(
-                            "a comment behind " + PrintableText.of(setting.group(1)), "Give it a line of its own", '#');
+                            "a comment after " + PrintableText.of(setting.group(1)), "Give it a line of its own", '#');
                 }
                 if (isQuoted(value)) {
                     throw otherForm(
@@ -74,7 +75,8 @@ record ConfigFile(Path path, Properties values) {
 
     private FailedException otherForm(String what, String remedy, char sign) {
         return FailedException.usage("The configuration file " + PrintableText.of(path.toString()) + " has " + what
-                + ", which would belong to the value. " + remedy + ", or write \\" + sign + " if it does.");
+                + ", which would become part of the value. " + remedy + ", or write \\" + sign
+                + " if you mean that character.");
     }
 
     static boolean isQuoted(String value) {

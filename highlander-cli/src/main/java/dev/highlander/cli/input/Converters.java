@@ -27,7 +27,7 @@ public final class Converters {
         register(commands, Key.class, Key::parse);
         register(commands, Namespace.class, Namespace::new);
         register(commands, Node.class, Node::named);
-        register(commands, Lease.class, text -> Lease.of(Durations.parse(text)));
+        register(commands, Lease.class, Converters::lease);
         register(commands, Duration.class, Durations::parse);
         register(commands, URI.class, Location::parseAddress);
         register(commands, ListenAddress.class, ListenAddress::parse);
@@ -71,11 +71,22 @@ public final class Converters {
         }
     }
 
+    private static Lease lease(String text) {
+        Duration length = Durations.parse(text);
+        if (length.compareTo(Lease.MIN) < 0 || length.compareTo(Lease.MAX) > 0) {
+            throw Durations.refusal(
+                    text,
+                    "is out of range. Write a lease from " + Lease.MIN.toMillis() + "ms to " + Lease.MAX.toHours()
+                            + "h; 10s suits most.");
+        }
+        return Lease.of(length);
+    }
+
     /** A count, from 0 on. */
     private static int number(String text) {
         if (!text.matches("[0-9]{1,9}")) {
             throw new IllegalArgumentException(
-                    "\"" + PrintableText.of(text) + "\" is no number. Write a whole one, such as 3.");
+                    "\"" + PrintableText.of(text) + "\" is not a number. Write a whole number, such as 3.");
         }
         return Integer.parseInt(text);
     }

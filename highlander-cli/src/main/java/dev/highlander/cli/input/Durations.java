@@ -1,60 +1,68 @@
 package dev.highlander.cli.input;
 
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as people write them: {@code 500ms}, {@code 10s}, {@code 2m}, {@code 1h}. */
+/** Durations as people write them: {@code 500ms}, {@code 1d}, {@code 1h30m}, or {@code PT10S} of ISO 8601. */
 public final class Durations {
-    private static final Pattern FORM = Pattern.compile("(-?)([0-9]+)(ms|s|m|h|)");
-    private static final String REMEDY = "Write a whole number and a unit, such as 500ms, 10s, 2m or 1h.";
+    /** Has one group for each of {@link #UNITS}. */
+    private static final Pattern FORM =
+            Pattern.compile("(?:(\\d+)d)?(?:(\\d+)h)?(?:(\\d+)m)?(?:(\\d+)s)?(?:(\\d+)ms)?");
+
+    private static final List<ChronoUnit> UNITS =
+            List.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS, ChronoUnit.MILLIS);
+    private static final String REMEDY = " Write whole numbers with units, such as 500ms, 10s, 1h30m or 1d.";
 
     private Durations() {}
 
     /** Parses a time limit. {@code 0} means no limit. */
     static Duration parseLimit(String text) {
-        return text.matches("0+(ms|s|m|h|)") ? Duration.ZERO : parse(text);
+        return text.matches("0+") || read(text).isZero() ? Duration.ZERO : parse(text);
     }
 
+    /** Parses a duration of a millisecond or more. */
     public static Duration parse(String text) {
-        Matcher matcher = FORM.matcher(text);
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException("\"" + PrintableText.of(text) + "\" is no duration. " + REMEDY);
-        }
-        if (matcher.group(3).isEmpty()) {
-            throw new IllegalArgumentException("The duration " + PrintableText.of(text) + " has no unit. " + REMEDY);
-        }
-        if (!matcher.group(1).isEmpty()) {
-            throw new IllegalArgumentException(
-                    "The duration " + PrintableText.of(text) + " is negative. Use more than zero.");
-        }
-        Duration duration = multiply(text, matcher.group(2), unit(matcher.group(3)));
-        if (duration.isZero()) {
-            throw new IllegalArgumentException(
-                    "The duration " + PrintableText.of(text) + " is zero. Use more than zero.");
+        Duration duration = read(text);
+        if (duration.toMillis() < 1) {
+            throw refusal(text, "is too short. Write 1ms or more.");
         }
         return duration;
     }
 
-    private static Duration multiply(String text, String digits, Duration unit) {
+    private static Duration read(String text) {
+        if (text.startsWith("-")) {
+            throw refusal(text, "is negative. Write a duration without a minus sign.");
+        }
+        if (text.matches("\\d+")) {
+            throw refusal(text, "has no unit." + REMEDY);
+        }
         try {
-            Duration duration = unit.multipliedBy(Long.parseLong(digits));
+            Matcher parts = FORM.matcher(text);
+            Duration duration = !text.isEmpty() && parts.matches() ? sum(parts) : Duration.parse(text);
             long unused = duration.toNanos(); // Throws on overflow: the library counts in nanoseconds.
             return duration;
+        } catch (DateTimeParseException e) {
+            throw refusal(text, "is not a duration." + REMEDY);
         } catch (NumberFormatException | ArithmeticException e) {
-            throw new IllegalArgumentException(
-                    "The duration " + PrintableText.of(text)
-                            + " is longer than can be counted. Use less than 292 years.",
-                    e);
+            throw refusal(text, "is too long. Write less than 292 years.");
         }
     }
 
-    private static Duration unit(String name) {
-        return switch (name) {
-            case "ms" -> Duration.ofMillis(1);
-            case "s" -> Duration.ofSeconds(1);
-            case "m" -> Duration.ofMinutes(1);
-            default -> Duration.ofHours(1);
-        };
+    private static Duration sum(Matcher parts) {
+        Duration sum = Duration.ZERO;
+        for (int i = 0; i < UNITS.size(); i++) {
+            String digits = parts.group(i + 1);
+            sum = digits == null ? sum : sum.plus(Long.parseLong(digits), UNITS.get(i));
+        }
+        return sum;
+    }
+
+    /** Returns an exception that quotes {@code text} as it was typed, and then says {@code why}. */
+    public static IllegalArgumentException refusal(String text, String why) {
+        return new IllegalArgumentException("\"" + PrintableText.of(text) + "\" " + why);
     }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.cli.input;
 
 import dev.highlander.postgres.DatabaseUrl;
+import dev.highlander.postgres.internal.url.PasswordFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -37,6 +38,9 @@ public final class Passwords {
             warnings.accept("The password file " + PrintableText.of(file.toString())
                     + " is not read, since users other than its owner can read it. Run chmod 600 on it.");
             System.setProperty(FILE_PROPERTY, "/dev/null");
+        } else if (file.toFile().length() > PasswordFile.MOST_BYTES) { // the driver would read it into memory
+            throw FailedException.usage("The password file " + PrintableText.of(file.toString()) + " has more than "
+                    + PasswordFile.MOST_BYTES + " bytes. Shorten it, or name another file.");
         }
         return url;
     }
@@ -46,7 +50,7 @@ public final class Passwords {
         try {
             return named.isBlank() ? Path.of(System.getProperty("user.home"), ".pgpass") : Path.of(named.strip());
         } catch (InvalidPathException e) {
-            throw FailedException.usage("The value of " + FILE_VARIABLE + " is no file name. Correct it.");
+            throw FailedException.usage("The value of " + FILE_VARIABLE + " is not a file name. Correct it.");
         }
     }
 
@@ -64,12 +68,11 @@ public final class Passwords {
         return permission.name().startsWith("OWNER_");
     }
 
-    /** Refuses a configuration file with a password if other users can read it. Group access is allowed if root owns the file. */
-    public static void refuseReadable(Path file) {
-        refuseReadable("The configuration file", file, ", or put the password into ~/.pgpass");
-    }
-
-    /** Refuses any file with a secret if other users can read it. {@code otherwise} is a second remedy for the message. */
+    /**
+     * Refuses a file with a secret if other users can read it. Group access is allowed if root owns the file.
+     *
+     * @param otherwise a second remedy for the message
+     */
     public static void refuseReadable(String what, Path file, String otherwise) {
         try {
             PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
@@ -78,8 +81,8 @@ public final class Passwords {
                     && !attributes.owner().getName().equals("root");
             if (attributes.isRegularFile() && (byGroup || permissions.contains(PosixFilePermission.OTHERS_READ))) {
                 throw FailedException.usage(what + " " + PrintableText.of(file.toString())
-                        + " has a password, and users other than its owner can read it. Run chmod 600 on it (640 will"
-                        + " do if it is root's)" + otherwise + ".");
+                        + " has a password, and users other than its owner can read it. Run chmod 600 on it (or 640 if"
+                        + " root owns it)" + otherwise + ".");
             }
         } catch (IOException | UnsupportedOperationException e) {
             return; // This system has no POSIX permissions.

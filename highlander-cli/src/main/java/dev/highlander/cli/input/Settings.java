@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -126,9 +127,9 @@ public final class Settings {
         if (!value.isEmpty() && !ofATerm && !ofSpring) {
             // Files of variables often have quotes, and some tools that read them keep the quotes.
             if (ConfigFile.isQuoted(value)) {
-                throw FailedException.usage(
-                        "The value of " + variable + " is in quotes, which would belong to it. Leave"
-                                + " them out, in a file for docker's --env-file, say.");
+                throw FailedException.usage("The value of " + variable
+                        + " is in quotes, which would become part of it. Remove them; docker's --env-file, for example,"
+                        + " keeps quotes.");
             }
             add(new Setting(option, value, Origin.ENVIRONMENT, variable));
         }
@@ -143,7 +144,7 @@ public final class Settings {
             return usual == null || !Files.exists(usual) ? null : usualFile(usual, known);
         }
         try {
-            return ConfigFile.read(Path.of(path), known);
+            return ConfigFile.read(Path.of(path), known, shown(CONFIG));
         } catch (InvalidPathException e) {
             throw FailedException.usage("The name of the configuration file has a NUL character. Remove it.");
         }
@@ -152,10 +153,10 @@ public final class Settings {
     /** Reads the default file. A user who may not read it gets a warning and goes on without it. */
     private @Nullable ConfigFile usualFile(Path path, Set<String> known) {
         if (Files.isReadable(path)) {
-            return ConfigFile.read(path, known);
+            return ConfigFile.read(path, known, shown(CONFIG));
         }
         warn("This user can't read the configuration file " + PrintableText.of(path.toString())
-                + ", so its options do not count here. Give --config another file to be sure of them.");
+                + ", so its options are ignored. Make it readable, or give --config another file.");
         return null;
     }
 
@@ -186,7 +187,7 @@ public final class Settings {
                         .filter(name -> SpellingSuggestion.distance(rest, name) <= (name.length() < 6 ? 1 : 2))
                         .findFirst()
                         .ifPresent(name -> warn("The variable " + PrintableText.of(variable)
-                                + " is no option's and does nothing." + " Did you mean " + PREFIX + name + "?"));
+                                + " matches no option, and is ignored. Did you mean " + PREFIX + name + "?"));
             }
         }
     }
@@ -212,14 +213,19 @@ public final class Settings {
         Class<?> type = setting.option.type();
         if (type == boolean[].class) {
             if (!setting.value.matches("[0-2]")) {
-                throw FailedException.usage("Invalid value of " + setting.shown + ": write 0, 1 or 2.");
+                throw invalid(setting, "0, 1 or 2");
             }
             return Collections.nCopies(Integer.parseInt(setting.value), option);
         }
         if (type == boolean.class && !setting.value.matches("true|false")) {
-            throw FailedException.usage("Invalid value of " + setting.shown + ": write true or false.");
+            throw invalid(setting, "true or false");
         }
         return List.of(option + "=" + setting.value);
+    }
+
+    private static FailedException invalid(Setting setting, String expected) {
+        return FailedException.usage("Invalid value of " + setting.shown + ": write " + expected + " instead of \""
+                + PrintableText.of(setting.value) + "\".");
     }
 
     public Origin origin(String name) {
@@ -231,6 +237,17 @@ public final class Settings {
     public String shown(String name) {
         Setting setting = found.get(name);
         return setting == null ? "--" + name : setting.shown;
+    }
+
+    /** Returns a sentence for each option that {@code message} names, if a variable or the file has set that option. */
+    public String sources(String message) {
+        return found.entrySet().stream()
+                .filter(each -> Pattern.compile("--" + each.getKey() + "(?![\\w-])")
+                        .matcher(message)
+                        .find())
+                .filter(each -> !message.contains(each.getValue().shown))
+                .map(each -> " --" + each.getKey() + " is set by " + each.getValue().shown + ".")
+                .collect(Collectors.joining());
     }
 
     /** Whether the option {@code name} comes from a source with higher precedence than the option {@code other}. */

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
+import dev.highlander.cli.input.PrintableText;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.format.DateTimeFormatter;
@@ -35,7 +36,8 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
                                         stack)
                                 + "\n")
                         .getBytes(StandardCharsets.UTF_8)
-                : (text(event) + "\n" + stack).getBytes(Charset.defaultCharset());
+                : (PrintableText.escaped(text(event)) + "\n" + PrintableText.stack(stack))
+                        .getBytes(Charset.defaultCharset());
     }
 
     private static String text(ILoggingEvent event) {

@@ -1,6 +1,7 @@
 package dev.highlander.cli.log;
 
 import dev.highlander.cli.input.Converters;
+import dev.highlander.cli.input.PrintableText;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
@@ -17,7 +18,7 @@ public enum LogFormat {
     /** Formats a message of highlander itself, without a line end. Only JSON shows the {@code details}. */
     public String line(String level, String message, Map<String, ?> details) {
         return this == TEXT
-                ? OURSELVES + ": " + message
+                ? OURSELVES + ": " + PrintableText.escaped(message)
                 : JsonLine.of(Instant.now(), level, OURSELVES, message, details, "");
     }
 

@@ -54,7 +54,7 @@ public final class Logging {
         if (format == LogFormat.JSON) {
             // The JVM would otherwise print the exception itself, on many lines.
             Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> System.getLogger("dev.highlander.cli")
-                    .log(Level.ERROR, "A thread has ended by a bug: " + thread.getName(), thrown));
+                    .log(Level.ERROR, "A thread has crashed because of a bug: " + thread.getName(), thrown));
         }
     }
 

@@ -32,16 +32,16 @@ final class ClusterOptions {
             split = ",",
             hideParamSyntax = true,
             order = 16,
-            description = "With --cluster: where other nodes are; this one may be among them. Default: this machine.")
+            description = "With --cluster: the addresses of the other nodes. The list may include this node. Default:"
+                    + " this machine.")
     private List<String> peers = List.of();
 
     @Option(
             names = "--dns",
             paramLabel = "NAME",
             order = 17,
-            description =
-                    "With --cluster, instead of --peers: a name whose addresses are those of the nodes, such as that"
-                            + " of a headless service in Kubernetes; all listen on the port of --bind.")
+            description = "With --cluster, instead of --peers: a name whose addresses are those of the nodes, such as"
+                    + " that of a headless service in Kubernetes. All nodes listen on the port of --bind.")
     private @Nullable String dns;
 
     @Option(
@@ -56,10 +56,9 @@ final class ClusterOptions {
             names = "--quorum",
             paramLabel = "N",
             order = 19,
-            description =
-                    "With --cluster: how many nodes have to see each other for a command to run: more than half of"
-                            + " all, 2 of 3. Each process counts as a node. Then there are never two. Default: each side"
-                            + " of a split runs one.")
+            description = "With --cluster: how many nodes have to see each other for a command to run: more than half"
+                    + " of all, 2 of 3. Each process counts as a node. With a quorum, two copies never run at once."
+                    + " Default: each side of a split runs one.")
     private @Nullable Integer quorum;
 
     @Option(
@@ -68,34 +67,31 @@ final class ClusterOptions {
             order = 19,
             converter = OfDetection.class,
             completionCandidates = OfDetection.class,
-            description =
-                    "With --cluster: when a silent node is given up: quick (2 s), normal (5 s) or patient (20 s); the"
-                            + " lease is as long, unless --lease is given. Default: normal.")
+            description = "With --cluster: how soon a silent node counts as failed: quick (2 s), normal (5 s) or"
+                    + " patient (20 s). The lease is as long, unless --lease is given. Default: normal.")
     private Detection detection = Detection.NORMAL;
 
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
             order = 19,
-            description =
-                    "With --cluster: a file with what all nodes know and nobody else does, to encrypt and authenticate"
-                            + " all they say.")
+            description = "With --cluster: a file with the secret that all nodes share. It encrypts and authenticates"
+                    + " their messages.")
     private @Nullable Path secretFile;
 
     @Option(
             names = "--secret",
             paramLabel = "SECRET",
             order = 19,
-            description =
-                    "The same itself: in HIGHLANDER_SECRET or the file of --config. Refused on the command line, which"
-                            + " every user of this machine can read.")
+            description = "With --cluster: the secret itself, in HIGHLANDER_SECRET or the file of --config. It is"
+                    + " refused on the command line, which every user of this machine can read.")
     private @Nullable String secret;
 
     @Option(
             names = "--insecure",
             order = 19,
-            description =
-                    "With --cluster: talk in the clear to whoever comes, on other addresses than loopback ones too.")
+            description = "With --cluster: allow unencrypted connections from any node, even on an address that other"
+                    + " machines can reach.")
     private boolean insecure;
 
     private static final class OfDetection extends Converters.OfChoice<Detection> {

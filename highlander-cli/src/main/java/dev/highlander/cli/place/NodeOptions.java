@@ -14,16 +14,16 @@ public final class NodeOptions {
             names = "--node",
             paramLabel = "NAME",
             order = 20,
-            description = "How this node is called. Default: host:pid.")
+            description = "The name of this node. Default: host:pid.")
     private @Nullable Node node;
 
     @Option(
             names = "--lease",
             paramLabel = "TIME",
             order = 21,
-            description =
-                    "How long a confirmed check of the key is trusted; the same on all nodes, except with --ledger or --jdbc. After a"
-                            + " crash another node starts within about 2.5 of it, with --jdbc 1.6. Default: 10s.")
+            description = "How long a confirmed check of the key is trusted. All nodes need the same lease, except with"
+                    + " --ledger or --jdbc. After a crash, another node starts within about 2.5 leases, or 1.6 with"
+                    + " --jdbc. Default: 10s.")
     private @Nullable Lease lease;
 
     @Option(
@@ -34,9 +34,8 @@ public final class NodeOptions {
             order = 22,
             converter = LedgerOption.Converter.class,
             preprocessor = LedgerOption.Attached.class,
-            description =
-                    "Keep the ledger of the namespace, a table in the database; in this schema, or where it is found. All"
-                            + " nodes keep it, or none. Default: false.")
+            description = "Keep the ledger of the namespace, a table in the database. Without SCHEMA, highlander looks"
+                    + " for the table. Give this option on all nodes, or on none. Default: false.")
     private LedgerOption ledger = LedgerOption.NONE;
 
     @Option(
@@ -44,9 +43,8 @@ public final class NodeOptions {
             paramLabel = "TIME",
             order = 23,
             converter = Converters.OfLimit.class,
-            description =
-                    "How long to try to reach the lock service at first, before giving up; 0 for ever. Once it was"
-                            + " reached, no outage ends this. Default: 30s.")
+            description = "The time limit for the first connection to the lock service; 0 means no limit. Later outages"
+                    + " never end highlander. Default: 30s.")
     private Duration connectTimeout = Duration.ofSeconds(30);
 
     public Node node() {

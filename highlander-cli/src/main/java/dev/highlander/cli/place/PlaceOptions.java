@@ -63,7 +63,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--directory",
             paramLabel = "DIR",
             order = 12,
-            description = "With --local: where the lock files are. Default: a directory of this user's own.")
+            description = "With --local: where the lock files are. Default: a private directory of this user.")
     private @Nullable Path directory;
 
     @Option(
@@ -91,9 +91,9 @@ public final class PlaceOptions implements Settings.Aware {
     @Option(
             names = "--not-replicated",
             order = 12,
-            description = "With --jdbc: promise that the server has no replicas and is none, which spares each new node"
-                    + " its first wait on MySQL, MariaDB and the untested SQL Server. If that is wrong, two copies may"
-                    + " run after a failover.")
+            description = "With --jdbc: promise that the server is not a replica and has no replicas. Each new node"
+                    + " then skips its first wait on MySQL, MariaDB and the untested SQL Server. If that is wrong,"
+                    + " two copies may run after a failover.")
     private boolean notReplicated;
 
     @Mixin
@@ -103,7 +103,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--namespace",
             paramLabel = "NAME",
             order = 13,
-            description = "Keeps the keys of applications apart that share a database. Default: default.")
+            description = "Separates the keys of applications that share a lock service. Default: default.")
     private Namespace namespace = Namespace.DEFAULT;
 
     @Option(
@@ -117,8 +117,8 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--config",
             paramLabel = "FILE",
             order = 80,
-            description = "Read options from this file: a line name=value each, named as here without the dashes."
-                    + " Default: /etc/highlander/config, if it is there.")
+            description = "Read options from this file: one name=value on each line, with the names of these options"
+                    + " without the dashes. Default: /etc/highlander/config, if it exists.")
     @SuppressWarnings("UnusedVariable") // Settings reads it by name, before parsing is complete.
     private @Nullable Path config;
 
@@ -334,8 +334,9 @@ public final class PlaceOptions implements Settings.Aware {
         if (settings.origin(option) == Origin.COMMAND_LINE && !visiblePassword) {
             throw FailedException.usage("The URL of --" + option
                     + " has a password, and every user of this machine can read the command line. Put the URL into "
-                    + elsewhere + ". If nobody else is here, --allow-visible-password accepts it.");
+                    + elsewhere + ". If this machine has no other users, --allow-visible-password accepts it.");
         }
-        settings.file(option).ifPresent(Passwords::refuseReadable);
+        String otherwise = is("postgres") ? ", or put the password into ~/.pgpass" : "";
+        settings.file(option).ifPresent(file -> Passwords.refuseReadable("The configuration file", file, otherwise));
     }
 }

@@ -10,7 +10,6 @@ import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.Command;
 import dev.highlander.supervisor.Restart;
 import dev.highlander.supervisor.Shutdown;
-import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +31,9 @@ public final class ChildOptions implements Settings.Aware {
             names = "--grace",
             paramLabel = "TIME",
             order = 30,
-            description =
-                    "How long the command may take to stop before it is killed; when the key is lost, at most 0.3 of"
-                            + " the lease. Default: 5s.")
+            converter = OfGrace.class,
+            description = "How long the command may take to stop before it is killed. After a loss of the key, it gets"
+                    + " at most 0.3 of the lease. Default: 5s.")
     private Duration grace = Duration.ofSeconds(5);
 
     @Option(
@@ -43,10 +42,9 @@ public final class ChildOptions implements Settings.Aware {
             order = 31,
             converter = OfRestart.class,
             completionCandidates = OfRestart.class,
-            description =
-                    "Run the command again when it has ended by itself: always, on-failure (with another status than"
-                            + " 0), or never. The key is released in between. Default: never, and highlander ends with the"
-                            + " command's status.")
+            description = "Run the command again when it has ended by itself: always, on-failure (after a status other"
+                    + " than 0), or never. The key is released in between. Default: never, and highlander ends with"
+                    + " the command's status.")
     private Restart restart = Restart.NEVER;
 
     @Option(
@@ -54,9 +52,8 @@ public final class ChildOptions implements Settings.Aware {
             paramLabel = "MIN[..MAX]",
             order = 32,
             converter = OfBackoff.class,
-            description =
-                    "With --restart: how long to wait before the command may run again; doubled each time, up to MAX,"
-                            + " until it has run for MAX. Default: 1s..1m.")
+            description = "With --restart: the pause before the command may run again. It doubles each time, up to MAX,"
+                    + " and is reset once the command has run for MAX. Default: 1s..1m.")
     private @Nullable Backoff backoff;
 
     @Option(
@@ -73,9 +70,8 @@ public final class ChildOptions implements Settings.Aware {
             paramLabel = "TIME",
             order = 34,
             converter = Converters.OfLimit.class,
-            description =
-                    "With --ready-when: stop a command that is not ready by then, which has failed so; 0 for never."
-                            + " Default: 1m.")
+            description = "With --ready-when: stop a command that is not ready within this time, and count that as a"
+                    + " failure. 0 means no limit. Default: 1m.")
     private @Nullable Duration readyTimeout;
 
     @Option(
@@ -83,17 +79,19 @@ public final class ChildOptions implements Settings.Aware {
             paramLabel = "SCRIPT",
             order = 38,
             description =
-                    "Run this by sh -c when Highlander has started, when the command has come up here, before it counts"
-                            + " as ready, and when it has ended, before the key is released; for at most 5s each. With status 75 it is repeated every 2s. HIGHLANDER_CHANGE is waiting, started or ended then,"
-                            + " HIGHLANDER_REASON says why it ended, and HIGHLANDER_STATUS is its exit status.")
+                    "Run this script with sh -c at each change, for at most 5s. HIGHLANDER_CHANGE is waiting (highlander has"
+                            + " started), started (the command is about to count as ready, or has won a conflict after a"
+                            + " split) or ended (the key is about to be released). HIGHLANDER_REASON says why the command"
+                            + " ended, and HIGHLANDER_STATUS is its exit status. A script that ends with status 75 is"
+                            + " repeated every 2s.")
     private @Nullable String onChange;
 
     @Option(
             names = "--hide-credentials",
             order = 39,
-            description =
-                    "Do not hand DATABASE_URL, PGPASSWORD and PGPASSFILE on to the command. They often are its own,"
-                            + " so it has them otherwise; variables of these options it never has.")
+            description = "Remove DATABASE_URL, PGPASSWORD and PGPASSFILE from the command's environment. By default"
+                    + " they stay, because many commands need them. The variables of these options are always"
+                    + " removed.")
     private boolean hideCredentials;
 
     @Override
@@ -114,11 +112,27 @@ public final class ChildOptions implements Settings.Aware {
             int dots = text.indexOf("..");
             Duration first = Durations.parse(dots < 0 ? text : text.substring(0, dots));
             Duration standard = Backoff.DEFAULT.max();
-            return new Backoff(
-                    first,
-                    dots >= 0
-                            ? Durations.parse(text.substring(dots + 2))
-                            : first.compareTo(standard) > 0 ? first : standard);
+            Duration max = dots >= 0
+                    ? Durations.parse(text.substring(dots + 2))
+                    : first.compareTo(standard) > 0 ? first : standard;
+            try {
+                return new Backoff(first, max);
+            } catch (IllegalArgumentException e) {
+                throw Durations.refusal(text, "is out of range. Write the shorter time first, and at most 1d.");
+            }
+        }
+    }
+
+    private static final class OfGrace extends Converters.Reader<Duration> {
+        @Override
+        protected Duration read(String text) {
+            Duration grace = Durations.parse(text);
+            try {
+                var unused = Shutdown.grace(grace);
+                return grace;
+            } catch (IllegalArgumentException e) {
+                throw Durations.refusal(text, "is too long. Write at most 1d.");
+            }
         }
     }
 
@@ -153,14 +167,8 @@ public final class ChildOptions implements Settings.Aware {
         return readyWhen != null;
     }
 
-    /** Refuses values out of range, and contradictory options unless precedence decides between them. */
+    /** Refuses contradictory options unless precedence decides between them. */
     private void check() {
-        try {
-            var unused = shutdown();
-        } catch (IllegalArgumentException e) {
-            throw FailedException.usage(
-                    settings.shown("grace") + " is " + DurationText.of(grace) + ". Use a day at most.");
-        }
         if (restart == Restart.NEVER && backoff != null && !settings.outranks("restart", "backoff")) {
             throw FailedException.usage(settings.shown("backoff")
                     + " has no meaning without --restart, since the command is never run again. Give --restart too, or"

@@ -81,8 +81,8 @@ public final class FirstConnection {
                 ExitStatus.UNAVAILABLE,
                 "gave up, since the lock service could not be used within " + DurationText.of(limit)
                         + (problem == null
-                                ? "; it had not said why by then. Give"
-                                : " [" + problem.code() + "]. Put that right, or give")
+                                ? ", and gave no reason. Give"
+                                : " [" + problem.code() + "]. Fix that, or give")
                         + " --connect-timeout more time, or 0 to try for ever.")));
     }
 

@@ -18,9 +18,9 @@ public final class HttpOptions {
             paramLabel = "[HOST:]PORT",
             order = 50,
             converter = OfAddress.class,
-            description =
-                    "Answer GET /health (200 or 503; a standby is healthy), /ready (200 while the command runs here),"
-                            + " /state (JSON) and /metrics (for Prometheus) there; without HOST to this machine only.")
+            description = "Serve /health (200 or 503; a standby is healthy), /ready (200 while the command runs here),"
+                    + " /state (JSON) and /metrics (for Prometheus) at this address. Without HOST, only this"
+                    + " machine can connect.")
     private @Nullable InetSocketAddress address;
 
     /** Reads {@code HOST:PORT}, or {@code PORT} alone for the loopback address. */
@@ -32,8 +32,8 @@ public final class HttpOptions {
             String port = text.substring(colon + 1);
             if ((colon >= 0 && host.isBlank()) || !port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65535) {
                 throw new IllegalArgumentException("\"" + PrintableText.of(text)
-                        + "\" is no address. Write 8080 for a port of this machine only, or 0.0.0.0:8080 for all others"
-                        + " as well.");
+                        + "\" is not an address. Write 8080 to answer this machine only, or 0.0.0.0:8080 to answer all"
+                        + " machines.");
             }
             return host.isEmpty()
                     ? new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(port))
@@ -54,7 +54,7 @@ public final class HttpOptions {
         }
         if (wanted.isUnresolved()) {
             throw FailedException.usage("The host of --http, " + PrintableText.of(wanted.getHostString())
-                    + ", is unknown. Give an address of this machine, or 0.0.0.0 for all it has.");
+                    + ", is unknown. Give an address of this machine, or 0.0.0.0 for all its addresses.");
         }
         try {
             StatusServer server = StatusServer.open(wanted);
@@ -63,7 +63,7 @@ public final class HttpOptions {
         } catch (IOException e) {
             throw new FailedException(
                     ExitStatus.SYSTEM,
-                    "Nobody can listen at " + StatusServer.shown(wanted) + ", as --http wants: " + e.getMessage()
+                    "Highlander can't listen at " + StatusServer.shown(wanted) + " for --http: " + e.getMessage()
                             + ". Give another port, or an address that this machine has.");
         }
     }

@@ -13,10 +13,9 @@ public final class JobOptions {
     @Option(
             names = "--if-free",
             order = 24,
-            description =
-                    "Do not stand by: end with status 75 if another node holds the key, or if the key is paused or this"
-                            + " node drained. If the key is free but an"
-                            + " earlier copy may still run, wait until it can't.")
+            description = "Do not stand by: end with status 75 if another node holds the key, or if the key is paused"
+                    + " or this node drained. If the key is free but an earlier copy may still run, wait until that"
+                    + " copy must have stopped.")
     private boolean ifFree;
 
     @Option(
@@ -35,8 +34,8 @@ public final class JobOptions {
     public void check(boolean ledgerKept, ChildOptions child) {
         if (oncePer != null && !ledgerKept) {
             throw FailedException.usage(
-                    "--once-per needs to know of earlier runs, which the database remembers with --ledger only. Give"
-                            + " --ledger on all nodes.");
+                    "--once-per needs the record of earlier runs, which the database keeps only with --ledger."
+                            + " Give --ledger on all nodes.");
         }
         if (oncePer != null && child.restarts()) {
             throw FailedException.usage(

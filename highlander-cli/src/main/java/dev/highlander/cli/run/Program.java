@@ -139,7 +139,6 @@ public final class Program {
         return new FailedException(
                 ExitStatus.NOT_EXECUTABLE,
                 "The command " + PrintableText.of(name)
-                        + " is not executable for this user. Make it so with chmod +x, or give the program"
-                        + " that reads it first.");
+                        + " is not executable for this user. Run chmod +x on it, or put its interpreter before it.");
     }
 }

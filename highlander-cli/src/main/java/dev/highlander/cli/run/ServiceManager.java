@@ -40,7 +40,7 @@ public final class ServiceManager {
         this.narrator = narrator;
         if (!environment.getOrDefault(SOCKETS, "").isBlank()) {
             narrator.say("the command does not get the sockets of " + SOCKETS
-                    + ", since it has only the three standard streams. Have it open its own.");
+                    + ", since it has only the three standard streams. Let it open its own sockets.");
         }
     }
 

@@ -284,8 +284,8 @@ class EnclosuresTest {
         assertThat(forced.await()).isEqualTo(71);
         assertThat(forced.err()).hasSize(1);
         assertThat(forced.err().get(0))
-                .startsWith("highlander: --guard-by cgroup can't be had here, since ")
-                .contains("Change that, or leave --guard-by out for the strongest means there is.");
+                .startsWith("highlander: --guard-by cgroup is unavailable here, since ")
+                .contains("Fix that, or leave --guard-by out to let highlander choose.");
         assertThat(forced.out()).isEmpty();
     }
 
@@ -310,7 +310,7 @@ class EnclosuresTest {
         Wrapper run = by(Machine.AS_NOBODY, Machine.ownOfNobody(directory), enclosures, "id -u; " + Tree.script());
         Tree tree = Tree.await(run).isWhole();
         assertThat(run.out().get(0)).isEqualTo("65534");
-        run.awaitErr("The means that hold them together: "
+        run.awaitErr("The guard finds processes by "
                 + (enclosures == GuardChoice.AUTO
                         ? "portable:"
                         : "namespace: a process id namespace of their own, and a user"));
@@ -356,7 +356,7 @@ class EnclosuresTest {
 
             Wrapper run = by(inside, Machine.ownOfNobody(directory), GuardChoice.AUTO, Tree.script());
             Tree tree = Tree.await(run).isWhole();
-            run.awaitErr("The means that hold them together: cgroup: a control group of their own in " + delegated);
+            run.awaitErr("The guard finds processes by cgroup: a control group of their own in " + delegated);
             long since = System.nanoTime();
             run.kill();
 

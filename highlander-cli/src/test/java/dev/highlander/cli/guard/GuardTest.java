@@ -188,7 +188,7 @@ class GuardTest {
         assertThat(run.await()).isZero();
         assertThat(run.err())
                 .anyMatch(line -> line.contains("Commands are guarded by process "))
-                .anyMatch(line -> line.matches(".*The means that hold them together: (cgroup|portable): .*"));
+                .anyMatch(line -> line.matches(".*The guard finds processes by (cgroup|portable): .*"));
     }
 
     @Test

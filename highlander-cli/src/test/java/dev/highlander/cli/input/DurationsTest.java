@@ -16,6 +16,12 @@ class DurationsTest {
         "10s, PT10S",
         "2m, PT2M",
         "1h, PT1H",
+        "1d, PT24H",
+        "1h30m, PT1H30M",
+        "1m500ms, PT1M0.5S",
+        "1d2h3m4s5ms, PT26H3M4.005S",
+        "PT10S, PT10S",
+        "p1dt0.5s, PT24H0.5S",
         "007s, PT7S",
         "2562047h, PT2562047H"
     })
@@ -25,21 +31,24 @@ class DurationsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            0s         | The duration 0s is zero. Use more than zero.
-            000ms      | The duration 000ms is zero. Use more than zero.
-            -5s        | The duration -5s is negative. Use more than zero.
-            10         | The duration 10 has no unit. Write a whole number and a unit, such as 500ms, 10s, 2m or 1h.
-            ''         | "" is no duration. Write a whole number and a unit, such as 500ms, 10s, 2m or 1h.
-            s          | "s" is no duration. Write
-            1.5s       | "1.5s" is no duration. Write
-            10 s       | "10 s" is no duration. Write
-            10sec      | "10sec" is no duration. Write
-            PT10S      | "PT10S" is no duration. Write
-            1d         | "1d" is no duration. Write
-            ٣s         | "٣s" is no duration. Write
-            2562048h   | The duration 2562048h is longer than can be counted. Use less than 292 years.
-            99999999999999999999h | The duration 99999999999999999999h is longer than can be counted.
-            9223372036854775807h  | The duration 9223372036854775807h is longer than can be counted.
+            0s         | "0s" is too short. Write 1ms or more.
+            PT0.0001S  | "PT0.0001S" is too short.
+            PT-5S      | "PT-5S" is too short.
+            -5s        | "-5s" is negative. Write a duration without a minus sign.
+            10         | "10" has no unit. Write whole numbers with units, such as 500ms, 10s, 1h30m or 1d.
+            ''         | "" is not a duration. Write whole numbers with units, such as 500ms, 10s, 1h30m or 1d.
+            s          | "s" is not a duration.
+            1.5s       | "1.5s" is not a duration.
+            10 s       | "10 s" is not a duration.
+            10sec      | "10sec" is not a duration.
+            1h30       | "1h30" is not a duration.
+            30m1h      | "30m1h" is not a duration.
+            P1M        | "P1M" is not a duration.
+            ٣s         | "٣s" is not a duration.
+            2562048h   | "2562048h" is too long. Write less than 292 years.
+            P200000D   | "P200000D" is too long.
+            99999999999999999999h | "99999999999999999999h" is too long.
+            9223372036854775807h  | "9223372036854775807h" is too long.
             """)
     void says_what_is_wrong(String text, String expected) {
         assertThatIllegalArgumentException()
@@ -48,7 +57,7 @@ class DurationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, PT0S", "0s, PT0S", "000ms, PT0S", "1ms, PT0.001S", "30s, PT30S"})
+    @CsvSource({"0, PT0S", "0s, PT0S", "PT0S, PT0S", "000ms, PT0S", "1ms, PT0.001S", "30s, PT30S"})
     void a_limit_may_be_zero(String text, Duration expected) {
         assertThat(Durations.parseLimit(text)).isEqualTo(expected);
     }

@@ -78,7 +78,7 @@ class FirstConnectionTest {
         assertThat(decided(first))
                 .contains(new GivenUp(
                         ExitStatus.UNAVAILABLE,
-                        "gave up, since the lock service could not be used within 30 s [UNREACHABLE]. Put that right, or"
+                        "gave up, since the lock service could not be used within 30 s [UNREACHABLE]. Fix that, or"
                                 + " give --connect-timeout more time, or 0 to try for ever."));
     }
 
@@ -87,7 +87,7 @@ class FirstConnectionTest {
         first.timeOut();
 
         assertThat(decided(first).orElseThrow().message())
-                .contains("could not be used within 30 s; it had not said why by then. Give --connect-timeout");
+                .contains("could not be used within 30 s, and gave no reason. Give --connect-timeout");
     }
 
     @Test
