@@ -48,7 +48,7 @@ final class HistoryCommand extends PlaceCommand {
         List<HistoryText.Row> rows = place().ledger()
                 .orElseThrow(() -> FailedException.usage("There is no history with " + where.shown()
                         + ", because the ledger is a table of Postgres's advisory locks. Name a Postgres."))
-                .history(Optional.ofNullable(key), limit);
+                .history(Optional.ofNullable(key), limit, gap -> tell("WARN", gap));
         out.println(json ? HistoryText.json(where.namespace(), rows) : HistoryText.table(rows));
         return ExitStatus.OK;
     }

@@ -6,12 +6,14 @@ import dev.highlander.postgres.LedgerTerm;
 import dev.highlander.postgres.PostgresLedger;
 import dev.highlander.postgres.PostgresRuns;
 import dev.highlander.postgres.PostgresRuns.Run;
+import dev.highlander.postgres.UnavailableException;
 import dev.highlander.postgres.internal.provider.PostgresService;
 import dev.highlander.spi.LockService;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /** The tables in Postgres that record terms and runs. */
 public final class Ledger {
@@ -34,14 +36,22 @@ public final class Ledger {
         return new PostgresRuns(postgres.url(), postgres.namespace());
     }
 
-    /** Reads the latest terms, the latest first. */
-    public List<HistoryText.Row> history(Optional<Key> key, int limit) {
+    /** Reads the latest terms, the latest first. {@code gap} is told if their exit statuses can't be read. */
+    public List<HistoryText.Row> history(Optional<Key> key, int limit, Consumer<String> gap) {
         return Place.translated(() -> {
             List<LedgerTerm> terms = PostgresLedger.history(postgres.url(), postgres.namespace(), key, limit);
-            List<Run> runs =
-                    allRuns().ofTerms(terms.stream().map(LedgerTerm::token).toList());
+            List<Run> runs = runsOf(terms, gap);
             return terms.stream().map(term -> row(term, runs)).toList();
         });
+    }
+
+    private List<Run> runsOf(List<LedgerTerm> terms, Consumer<String> gap) {
+        try {
+            return allRuns().ofTerms(terms.stream().map(LedgerTerm::token).toList());
+        } catch (UnavailableException e) {
+            gap.accept("The history lacks the exit statuses. " + e.getMessage());
+            return List.of();
+        }
     }
 
     private static HistoryText.Row row(LedgerTerm term, List<Run> runs) {

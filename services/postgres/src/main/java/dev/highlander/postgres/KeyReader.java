@@ -6,6 +6,7 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.Presence;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
@@ -14,6 +15,7 @@ import dev.highlander.postgres.internal.session.Channels;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.DatabaseEncoding;
 import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.RosterReader;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.postgres.internal.session.SessionConnection.Notification;
 import dev.highlander.postgres.internal.session.Sql;
@@ -42,14 +44,15 @@ import org.postgresql.PGConnection;
  * from the ledger, if there is one that this role may read.
  */
 final class KeyReader {
-    /** A node that takes longer to answer is shown as silent. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    /** A node that takes longer to answer is shown as silent. On a busy machine, a process may pause for two seconds. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private final Namespace namespace;
     private final long nonce = new SecureRandom().nextLong() & Long.MAX_VALUE;
     private final Map<Integer, Backend> nodes = new HashMap<>();
     private final Map<LockId, Integer> held = new HashMap<>();
     private final Map<Integer, List<Presence>> answers = new HashMap<>();
+    private final Set<Integer> answered = new HashSet<>();
     private Map<LockId, LedgerTerm> terms = Map.of();
 
     private record Backend(String node, @Nullable String address) {}
@@ -60,7 +63,24 @@ final class KeyReader {
 
     /** Returns a directory that makes a connection of its own for each reading. */
     static KeyDirectory directory(Connector server, Namespace namespace) {
-        return () -> read(server, namespace, PATIENCE);
+        return new KeyDirectory() {
+            @Override
+            public List<Entry> read() {
+                return KeyReader.read(server, namespace, PATIENCE);
+            }
+
+            @Override
+            public List<Entry> glance() {
+                return KeyReader.read(server, namespace, Intervals.ANSWER_TIME);
+            }
+
+            @Override
+            public Roster roster() {
+                return Visits.ask(
+                        server.forVisitor("highlander-status"),
+                        link -> RosterReader.read(link.connection(), namespace));
+            }
+        };
     }
 
     /**
@@ -85,23 +105,45 @@ final class KeyReader {
             Admission.listen(listen, channel);
         }
         look(connection);
-        Query.one(connection, "select pg_notify(?, 'who ' || ?)" + Sql.AT_ONCE, channel, Long.toString(nonce));
+        long end = System.nanoTime() + patience.toNanos();
+        do {
+            Query.one(connection, "select pg_notify(?, 'who ' || ?)" + Sql.AT_ONCE, channel, Long.toString(nonce));
+            hear(connection, Math.min(end - System.nanoTime(), Intervals.ANSWER_TIME.toNanos()));
+            if (isWaiting()) {
+                forgetEnded(connection);
+            }
+        } while (isWaiting() && end - System.nanoTime() > 0);
+    }
+
+    private boolean isWaiting() {
+        return !answered.containsAll(nodes.keySet());
+    }
+
+    /** Collects answers for at most {@code nanos}. Only the first answer of each node counts. */
+    private void hear(Connection connection, long nanos) throws SQLException {
         PGConnection driver = connection.unwrap(PGConnection.class);
         DatabaseEncoding text = DatabaseEncoding.of(connection);
-        Set<Integer> silent = new HashSet<>(nodes.keySet());
-        long end = System.nanoTime() + patience.toNanos();
-        for (long left = patience.toNanos(); !silent.isEmpty() && left > 0; left = end - System.nanoTime()) {
+        long end = System.nanoTime() + nanos;
+        for (long left = Math.max(1, nanos); isWaiting() && left > 0; left = end - System.nanoTime()) {
             int millis = (int) Math.max(2, left / 1_000_000);
             for (Notification each : SessionConnection.convert(driver.getNotifications(millis))) {
                 Presence presence = Presence.parse(text.read(each.payload()), nonce);
-                if (presence != null) {
+                if (presence != null && !answered.contains(each.sender())) {
                     answers.computeIfAbsent(each.sender(), pid -> new ArrayList<>())
                             .add(presence);
                 } else if (each.payload().equals("that-is-all " + nonce)) {
-                    silent.remove(each.sender());
+                    answered.add(each.sender());
                 }
             }
         }
+    }
+
+    /** A node whose session has ended without an answer is not silent, and holds nothing. */
+    private void forgetEnded(Connection connection) throws SQLException {
+        KeyReader now = new KeyReader(namespace);
+        now.look(connection);
+        nodes.keySet().removeIf(pid -> !answered.contains(pid) && !now.nodes.containsKey(pid));
+        held.values().retainAll(nodes.keySet());
     }
 
     private void look(Connection connection) throws SQLException {
@@ -157,7 +199,11 @@ final class KeyReader {
         if (presence != null) {
             return presence.standing() == Standing.RUNNING ? State.RUNNING : State.HELD;
         }
-        return held.containsKey(lock) ? State.SILENT : State.WANTED;
+        if (!held.containsKey(lock)) {
+            return State.WANTED;
+        }
+        // An answer names a limited number of keys, and lacks one that the node has just given back.
+        return answered.contains(held.get(lock)) ? State.HELD : State.SILENT;
     }
 
     private Optional<Holder> holderOf(LockId lock, @Nullable Presence presence) {

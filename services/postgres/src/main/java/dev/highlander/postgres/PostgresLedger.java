@@ -15,6 +15,7 @@ import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SideTables;
+import dev.highlander.postgres.internal.session.TableAccess;
 import dev.highlander.postgres.internal.session.Timeline;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -89,9 +90,14 @@ public final class PostgresLedger {
             }
             String sql = LedgerSql.of(found.get(0).table(), Timeline.UNKNOWN).history();
             LockId lock = key.map(k -> LockId.of(k, namespace)).orElse(LockId.of(0));
-            return terms(link.connection(), sql, List.of(key.isEmpty(), lock, limit)).stream()
-                    .map(Held::term)
-                    .toList();
+            TableAccess access = TableAccess.of(link.connection(), found.get(0).table());
+            try {
+                return terms(link.connection(), sql, List.of(key.isEmpty(), lock, limit)).stream()
+                        .map(Held::term)
+                        .toList();
+            } catch (SQLException e) {
+                throw access.explain(link.connection(), e, TableAccess.READ);
+            }
         });
     }
 

@@ -4,20 +4,34 @@ import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Notes;
+import dev.highlander.lock.Subscription;
+import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.Message;
 import dev.highlander.postgres.internal.session.Admission;
 import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.Connector.Link;
+import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.postgres.internal.session.SessionConnection.Notification;
 import dev.highlander.postgres.internal.session.Sql;
+import dev.highlander.postgres.internal.session.VisitorMessages;
 import dev.highlander.spi.MessageBoard;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /** The messages of a namespace, for a program that is not a node, such as a command for operators. */
@@ -25,10 +39,17 @@ public final class PostgresMessages {
     /** How long a text may wait to be sent. */
     private static final int LOOK_MILLIS = 20;
 
+    private final Link link;
     private final Connection connection;
+    private final String where;
+    private final Namespace namespace;
     private final String channel;
     private final ConcurrentLinkedQueue<String> waiting = new ConcurrentLinkedQueue<>();
     private final MessageBoard board = new MessageBoard(waiting::add);
+    /** Guards the connection. It is fair, because the carrier takes it again at once. */
+    private final ReentrantLock turn = new ReentrantLock(true);
+
+    private volatile @Nullable SQLException failure;
     private volatile boolean over;
     private long sentAt = System.nanoTime();
 
@@ -43,50 +64,121 @@ public final class PostgresMessages {
         T with(Messages messages) throws InterruptedException;
     }
 
-    private PostgresMessages(Connection connection, Namespace namespace) {
-        this.connection = connection;
+    private PostgresMessages(Link link, String where, Namespace namespace) {
+        this.link = link;
+        this.connection = link.connection();
+        this.where = where;
+        this.namespace = namespace;
         this.channel = Channels.channel(namespace);
     }
 
     /**
-     * Connects, and lets {@code visit} send and receive messages. Blocks.
+     * Connects, and lets {@code visit} send and receive messages, its own among them. Blocks.
      *
-     * @throws UnavailableException if the server can't be asked
+     * @throws UnavailableException if the server can't be asked, or if the connection fails during the visit. From then on,
+     *     {@link Messages#send} throws it too
      */
     public static <T> T visit(DatabaseUrl url, Namespace namespace, Visit<T> visit) {
-        return Visits.ask(url, "highlander-messages", link -> {
+        Connector connector = Visits.connector(url, "highlander-messages");
+        Supplier<T> outcome = Visits.ask(connector, link -> {
             link.waker().mayBeWoken(true); // Otherwise a wait without a notification would end the connection.
-            return new PostgresMessages(link.connection(), namespace).carryFor(visit);
+            return new PostgresMessages(link, connector.where(), namespace).carryFor(visit);
         });
+        return outcome.get();
     }
 
-    private <T> T carryFor(Visit<T> visit) throws SQLException, InterruptedException {
+    /** The result throws the visit's own exception, which must not be taken for a failure of the connection. */
+    private <T> Supplier<T> carryFor(Visit<T> visit) throws SQLException, InterruptedException {
         try (Statement listen = connection.createStatement()) {
             Admission.listen(listen, channel);
         }
         Thread carrier = Daemons.thread("highlander-messages", this::carry);
         carrier.start();
+        Supplier<T> outcome;
         try {
-            return visit.with(board);
+            T result = visit.with(new Guest());
+            outcome = () -> result;
+        } catch (RuntimeException e) {
+            outcome = () -> {
+                throw e;
+            };
         } finally {
             over = true;
             carrier.join();
         }
+        throwIfFailed();
+        return outcome;
+    }
+
+    private void throwIfFailed() {
+        SQLException e = failure;
+        if (e != null) {
+            throw new UnavailableException(Problems.visitCutShort(e, where), e);
+        }
+    }
+
+    /** The view that a visit gets. */
+    private final class Guest implements VisitorMessages, PostgresNotes.Server {
+        @Override
+        public void send(String text) {
+            throwIfFailed();
+            board.send(text);
+        }
+
+        @Override
+        public Subscription listen(Consumer<String> listener) {
+            return board.listen(listener);
+        }
+
+        @Override
+        public Optional<Duration> answerTime() {
+            return Optional.of(Intervals.ANSWER_TIME);
+        }
+
+        @Override
+        public Notes notes() {
+            return new PostgresNotes(namespace, this);
+        }
+
+        @Override
+        public <T> T ask(Visits.Question<T> question) {
+            turn.lock();
+            try {
+                throwIfFailed();
+                return question.ask(link);
+            } catch (Exception e) {
+                if (e instanceof SQLException failed && Problems.isOfConnection(failed)) {
+                    failure = failed;
+                }
+                throwIfFailed();
+                throw new UnavailableException(Problems.behind(e, where), e);
+            } finally {
+                turn.unlock();
+            }
+        }
     }
 
     private void carry() {
-        try {
-            PGConnection driver = connection.unwrap(PGConnection.class);
-            while (!over || !waiting.isEmpty()) {
-                send();
-                for (Notification each : SessionConnection.convert(driver.getNotifications(LOOK_MILLIS))) {
-                    if (Message.parse(each.payload()) instanceof Message.Say say) {
-                        board.arrived(say.text());
-                    }
+        while (failure == null && (!over || !waiting.isEmpty())) {
+            for (Notification each : exchange()) {
+                if (Message.parse(each.payload()) instanceof Message.Say say) {
+                    board.arrived(say.text());
                 }
             }
+        }
+    }
+
+    private List<Notification> exchange() {
+        turn.lock();
+        try {
+            send();
+            return SessionConnection.convert(
+                    connection.unwrap(PGConnection.class).getNotifications(LOOK_MILLIS));
         } catch (SQLException e) {
-            // Delivery of texts is not guaranteed. The caller simply gets no answer.
+            failure = Objects.requireNonNullElse(failure, e);
+            return List.of();
+        } finally {
+            turn.unlock();
         }
     }
 

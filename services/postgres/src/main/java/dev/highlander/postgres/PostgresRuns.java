@@ -1,17 +1,16 @@
 package dev.highlander.postgres;
 
-import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.DatabaseEncoding;
 import dev.highlander.postgres.internal.session.LedgerAdmission;
 import dev.highlander.postgres.internal.session.LedgerProblems;
-import dev.highlander.postgres.internal.session.LedgerSchema;
 import dev.highlander.postgres.internal.session.LedgerTable;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SideTables;
+import dev.highlander.postgres.internal.session.TableAccess;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -31,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods block, for seconds if the server does not answer. Each makes a connection of its own.
  */
 public final class PostgresRuns {
-    private static final String NO_TABLE = "42P01";
-    private static final String NOT_ALLOWED = LedgerSchema.NOT_ALLOWED;
     private static final String OF_LOCK = " where classid = ? and objid = ? and objsubid = ?";
 
     private final DatabaseUrl url;
@@ -142,26 +139,27 @@ public final class PostgresRuns {
     }
 
     /**
-     * Reads the runs of the terms with these tokens. Returns none if there is no table, or this role may not read it.
+     * Reads the runs of the terms with these tokens. Returns none if there is no table.
      *
-     * @throws UnavailableException if the server can't be asked
+     * @throws UnavailableException if the server can't be asked, or there may be runs that this role can't read
      */
     public List<Run> ofTerms(Collection<Long> tokens) {
         return besideLedger((connection, ledger) -> {
             LedgerTable table = SideTables.RUNS.in(ledger.schema());
+            TableAccess access = TableAccess.of(connection, table);
             String sql = "select now(), token, key, node, began, ended, status, succeeded from " + table.sql()
                     + " where token = any (?::bigint[])";
             try {
+                if (!access.exists() || access.isBlank(connection, Query.VISITOR_LOCK_MILLIS)) {
+                    return List.of();
+                }
                 return Query.all(
                         connection,
                         limited(sql),
                         List.of(Query.array(tokens, Function.identity())),
                         row -> run(connection, row));
             } catch (SQLException e) {
-                if (!NO_TABLE.equals(e.getSQLState()) && !NOT_ALLOWED.equals(e.getSQLState())) {
-                    throw e;
-                }
-                return List.of();
+                throw access.explain(connection, e, TableAccess.READ);
             }
         });
     }
@@ -189,23 +187,14 @@ public final class PostgresRuns {
      */
     private <T> T with(Work<T> work) {
         return besideLedger((connection, ledger) -> {
-            LedgerTable table = SideTables.RUNS.in(ledger.schema());
-            if (Query.one(connection, "select to_regclass(?)::text", table.sql()) == null) {
-                SideTables.complete(connection, ledger, Query.VISITOR_LOCK_MILLIS);
+            TableAccess access = SideTables.RUNS.created(connection, ledger, Query.VISITOR_LOCK_MILLIS);
+            if (!access.exists()) {
+                throw new RefusedException(LedgerProblems.noSideTable("RUNS_MISSING", access));
             }
             try {
-                return work.on(connection, table);
+                return work.on(connection, access.table());
             } catch (SQLException e) {
-                if (!NO_TABLE.equals(e.getSQLState())) {
-                    throw e;
-                }
-                throw new RefusedException(
-                        new Problem(
-                                "RUNS_MISSING",
-                                "There is no table " + table + ", and this role may not create it.",
-                                "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and"
-                                        + " schema and with --grant-to for this role."),
-                        e);
+                throw access.explain(connection, e, TableAccess.WRITE);
             }
         });
     }

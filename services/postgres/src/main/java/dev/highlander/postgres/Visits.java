@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.postgres.internal.session.Admission;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.Connector.Link;
@@ -35,7 +36,12 @@ final class Visits {
         try (Link link = connector.connect(LOG_IN_MILLIS)) {
             Admission.callServersOwn(link.connection());
             return question.ask(link);
+        } catch (LocksUnavailableException e) {
+            throw e;
         } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
             throw new UnavailableException(Problems.behind(e, connector.where()), e);
         }
     }

@@ -97,11 +97,13 @@ final class LeftOnTheServerTest {
         PostgresMessages.visit(database.url(), namespace, waiting -> {
             waiting.listen(text -> heard.countDown());
             try (SilentProxy proxy = new SilentProxy(database.nodes.server.port())) {
-                PostgresMessages.visit(through(proxy), namespace, cut -> {
-                    proxy.fallSilent();
-                    await().atMost(Nodes.PATIENCE).until(() -> sessions("true").size() < 2);
-                    return true;
-                });
+                assertThatThrownBy(() -> PostgresMessages.visit(through(proxy), namespace, cut -> {
+                            proxy.fallSilent();
+                            await().atMost(Nodes.PATIENCE)
+                                    .until(() -> sessions("true").size() < 2);
+                            return true;
+                        }))
+                        .hasMessageContaining("CONNECTION_LOST");
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

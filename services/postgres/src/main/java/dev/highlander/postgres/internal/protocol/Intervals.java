@@ -15,6 +15,9 @@ public final class Intervals {
     /** The pause after a refusal whose cause an operator has to fix. */
     public static final long REFUSED_RETRY_NANOS = 5 * SECOND;
 
+    /** How long a healthy node may take to answer a notification. */
+    public static final Duration ANSWER_TIME = Duration.ofSeconds(1);
+
     /** Repeated work comes up to half of its interval earlier or later, so that nodes do not work in step. */
     private static final double LEAST_JITTER = 0.5;
 

@@ -5,6 +5,7 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.Announcement;
@@ -13,13 +14,15 @@ import dev.highlander.postgres.PostgresBounds;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.PostgresMessages;
 import dev.highlander.postgres.PostgresNotes;
+import dev.highlander.postgres.internal.protocol.Intervals;
+import dev.highlander.postgres.internal.session.VisitorMessages;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +40,6 @@ public record PostgresService(
         boolean urlHasSecret,
         @Nullable Supplier<@Nullable Announcement> guard)
         implements LockService {
-    /** How long a node may take to answer. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
-
     static PostgresService of(LockSettings given, Context context) {
         ServiceUrl settings = ServiceUrl.ofValues(given, context);
         if (!settings.isOn("ledger") && settings.get("ledger-schema").isPresent()) {
@@ -95,13 +95,29 @@ public record PostgresService(
 
     @Override
     public Optional<Map<String, String>> notes() {
-        return new PostgresNotes(url, namespace).read();
+        try {
+            return new PostgresNotes(url, namespace)
+                    .load()
+                    .toCompletableFuture()
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof LocksUnavailableException cause ? cause : e;
+        }
     }
 
     @Override
-    public <T> T visit(Visit<T> visit) {
-        PostgresNotes notes = new PostgresNotes(url, namespace);
-        return PostgresMessages.visit(url, namespace, nodes -> visit.with(nodes, Optional.of(notes), PATIENCE));
+    public <T> T visit(Visit<T> visit) throws InterruptedException {
+        try {
+            return PostgresMessages.visit(
+                    url,
+                    namespace,
+                    nodes -> visit.with(nodes, Optional.of(((VisitorMessages) nodes).notes()), Intervals.ANSWER_TIME));
+        } catch (LocksUnavailableException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -25,6 +25,7 @@ import dev.highlander.spi.Sent;
 import dev.highlander.spi.Trust;
 import dev.highlander.time.Time;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,9 +33,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * request, it waits until {@link #wakeAt}, and passes notifications to {@link #heard}.
  */
 public final class Conversation {
+    /** The most questions that wait for an answer. The asker of a further one asks again. */
+    private static final int MOST_QUESTIONS = 8;
+
     private final Lease lease;
     private final Time time;
     private final PostgresProtocol protocol;
@@ -60,8 +66,8 @@ public final class Conversation {
 
     private @Nullable Set<Announcement> runners;
     private Trust trust;
-    private OptionalLong question = OptionalLong.empty();
-    private Consumer<String> texts = text -> {};
+    private final Queue<Long> questions = new ArrayDeque<>();
+    private ObjIntConsumer<String> texts = (text, sender) -> {};
     private @Nullable Applications applications;
     /** The claimed keys that have names; null after a change. The map is replaced, never changed. */
     private @Nullable Map<LockId, Key> namedKeys;
@@ -90,8 +96,8 @@ public final class Conversation {
         applications = others;
     }
 
-    /** {@code listener} gets each text of {@link dev.highlander.lock.Messages} that arrives. */
-    void listenToTexts(Consumer<String> listener) {
+    /** {@code listener} gets each text of {@link dev.highlander.lock.Messages} that arrives, and the backend that sent it. */
+    void listenToTexts(ObjIntConsumer<String> listener) {
         texts = listener;
     }
 
@@ -247,9 +253,11 @@ public final class Conversation {
         for (SessionConnection.Notification one : notifications) {
             pending.addAll(protocol.on(new Event.Heard(one.sender(), one.payload()), now));
             if (one.payload().startsWith("who") && Message.parse(one.payload()) instanceof Message.Who who) {
-                question = OptionalLong.of(who.nonce());
+                if (questions.size() < MOST_QUESTIONS && !questions.contains(who.nonce())) {
+                    questions.add(who.nonce());
+                }
             } else if (one.payload().startsWith("say") && Message.parse(one.payload()) instanceof Message.Say say) {
-                texts.accept(say.text());
+                texts.accept(say.text(), one.sender());
             }
             if (applications != null
                     && (one.payload().startsWith("app ") || one.payload().startsWith("keys "))) {
@@ -273,11 +281,9 @@ public final class Conversation {
         return named;
     }
 
-    /** Returns the nonce of a question about holders and waiting nodes, if one came since the last call. */
+    /** Returns the nonce of the oldest open question about holders and waiting nodes, if there is one. */
     OptionalLong takeQuestion() {
-        OptionalLong taken = question;
-        question = OptionalLong.empty();
-        return taken;
+        return questions.isEmpty() ? OptionalLong.empty() : OptionalLong.of(questions.remove());
     }
 
     /** Returns the answer to that question, for at most {@link PostgresProtocol#BATCH} keys. */

@@ -22,6 +22,9 @@ public record DatabaseEncoding(boolean plain) {
 
     private static final String GAP = "..";
 
+    /** Each half of a shortened name has 30 characters, less what an escape that did not fit leaves unused. */
+    private static final Pattern WITH_GAP = Pattern.compile(".{19,30}" + Pattern.quote(GAP) + ".{19,30}");
+
     private static final Pattern ESCAPED = Pattern.compile("\\\\u([0-9a-f]{4})");
 
     public static DatabaseEncoding of(Connection connection) throws SQLException {
@@ -60,6 +63,17 @@ public record DatabaseEncoding(boolean plain) {
     /** Decodes the node's name from the name of its session. */
     public static String nodeOf(String session) {
         return ASCII.read(session);
+    }
+
+    /** Whether the name of a session may lack a part of the node's name. Version 0.1.0 lets the server cut off the end. */
+    public static boolean mayBeShortened(String session) {
+        return WITH_GAP.matcher(session).matches() || (session.length() == LONGEST_SESSION && session.contains("\\"));
+    }
+
+    /** Whether {@code session} is the name that some version gives to a session of {@code node}. */
+    public static boolean isSessionOf(String session, String node) {
+        return session.equals(ofSession(node))
+                || (session.length() == LONGEST_SESSION && ASCII.write(node).startsWith(session));
     }
 
     public String write(String text) {

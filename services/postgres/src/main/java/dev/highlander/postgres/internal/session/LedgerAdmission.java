@@ -82,21 +82,16 @@ public final class LedgerAdmission {
     }
 
     private @Nullable LedgerTable find() throws SQLException, RefusedException {
-        List<Found> found = all(connection, namespace);
-        if (found.isEmpty()) {
+        Found found = only(connection, namespace);
+        if (found == null) {
             return null;
         }
-        LedgerTable table = found.get(0).table;
-        if (found.size() > 1) {
-            throw new RefusedException(LedgerProblems.twice(
-                    table.name(),
-                    found.stream().map(each -> each.table.schema()).toList()));
-        }
+        LedgerTable table = found.table;
         if (wantedSchema != null && !table.schema().equals(wantedSchema)) {
             throw new RefusedException(
                     LedgerProblems.elsewhere(new LedgerTable(wantedSchema, table.name()), table.schema()));
         }
-        if (!found.get(0).plain) {
+        if (!found.plain) {
             throw new RefusedException(LedgerProblems.noTable(table));
         }
         return table;
@@ -104,6 +99,22 @@ public final class LedgerAdmission {
 
     /** A relation of a ledger's name, and whether it is a plain table that survives a crash. */
     public record Found(LedgerTable table, boolean plain) {}
+
+    /**
+     * Finds the ledger of a namespace, or returns null.
+     *
+     * @throws RefusedException if there are several, so that the search path would decide
+     */
+    public static @Nullable Found only(Connection connection, Namespace namespace)
+            throws SQLException, RefusedException {
+        List<Found> found = all(connection, namespace);
+        if (found.size() > 1) {
+            throw new RefusedException(LedgerProblems.twice(
+                    found.get(0).table.name(),
+                    found.stream().map(each -> each.table.schema()).toList()));
+        }
+        return found.isEmpty() ? null : found.get(0);
+    }
 
     /** Finds the ledgers of a namespace in all schemas. Any role can see them. */
     public static List<Found> all(Connection connection, Namespace namespace) throws SQLException {

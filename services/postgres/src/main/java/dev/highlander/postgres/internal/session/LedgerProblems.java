@@ -2,6 +2,7 @@ package dev.highlander.postgres.internal.session;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,15 @@ public final class LedgerProblems {
                         + " may not create one in any schema of its search path.",
                 "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and with --grant-to "
                         + role + ".");
+    }
+
+    /** A table beside the ledger is missing. */
+    public static Problem noSideTable(String code, TableAccess access) {
+        return new Problem(
+                code,
+                "There is no table " + access.table() + ", and the role " + access.role() + " may not create it.",
+                "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and schema and with"
+                        + " --grant-to " + access.role() + ".");
     }
 
     static Problem twice(String name, List<String> schemas) {
@@ -123,6 +133,13 @@ public final class LedgerProblems {
         return new Problem(
                 "NO_LEDGER",
                 "There is no table " + name + " in this database, so no history of this namespace is kept.",
+                "Give all nodes of the namespace the ledger: ledger() in the library, --ledger on the command line.");
+    }
+
+    public static Problem noNotes(Namespace namespace) {
+        return new Problem(
+                "NO_LEDGER",
+                "There is no table " + LedgerTable.nameOf(namespace) + " in this database, so no note can be stored.",
                 "Give all nodes of the namespace the ledger: ledger() in the library, --ledger on the command line.");
     }
 

@@ -10,6 +10,7 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Listeners;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.Announcement;
@@ -30,10 +31,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -60,8 +64,9 @@ public final class PostgresSession implements Runnable {
     private final Time time;
     public final Conditions conditions = new Conditions(Condition.connecting());
     public final Listeners<Check> checks = new Listeners<>();
-    public final MessageBoard messages = new MessageBoard(this::send);
-    public final NoteBoard notes = new NoteBoard(this::keep, this::recall);
+    public final MessageBoard messages = new MessageBoard(this::send, () -> {}, Intervals.ANSWER_TIME);
+    public final NoteBoard notes = new NoteBoard(new NoteStore(), this::recall);
+    private final NodeNotes nodeNotes;
     private final Conversation conversation;
     private final @Nullable LifelineCaller lifelineCaller;
     private final @Nullable Applications applications;
@@ -85,16 +90,20 @@ public final class PostgresSession implements Runnable {
     private Optional<Problem> lastShared = Optional.empty();
     private @Nullable String lastLogged;
     private boolean hasConnected;
-    /** Whether the notes have a listener in this process. {@link #unread} is whether this session has yet to read them. */
-    private boolean recalls;
-
-    private boolean unread;
     /** The time at which the connection was lost. It is cleared when a later session has lasted for a lease. */
     private OptionalLong outageSince = OptionalLong.empty();
 
     /** A query that no lock depends on. */
     private interface Errand<T> {
-        T run(SessionConnection present) throws SQLException;
+        T run(SessionConnection present) throws SQLException, RefusedException;
+    }
+
+    private static final class NoSessionException extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        NoSessionException(String why) {
+            super(why);
+        }
     }
 
     private record Question<T>(Errand<T> errand, CompletableFuture<T> answer) {
@@ -102,6 +111,8 @@ public final class PostgresSession implements Runnable {
             try {
                 T found = errand.run(present);
                 tell(asker -> asker.complete(found));
+            } catch (RefusedException e) {
+                tell(asker -> asker.completeExceptionally(e));
             } catch (Throwable t) {
                 tell(asker -> asker.completeExceptionally(t));
                 if (!(t instanceof SQLException e) || Problems.isOfConnection(e)) {
@@ -139,7 +150,8 @@ public final class PostgresSession implements Runnable {
                 : new LifelineCaller(node.name(), lease, time, run -> ended(run, false), run -> ended(run, true));
         this.conversation = new Conversation(lease, time, protocol, this::post, this::confirmed);
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
-        conversation.listenToTexts(messages::arrived);
+        this.nodeNotes = new NodeNotes(settings, time, notes::read);
+        conversation.listenToTexts((text, sender) -> messages.arrived(text, () -> roleOf(sender)));
         this.applications = application == null ? null : new Applications(application, settings.namespace());
         if (applications != null) {
             conversation.watchFor(applications);
@@ -179,41 +191,58 @@ public final class PostgresSession implements Runnable {
         return ask(present -> present.holder(lock, backend -> conversation.tokenHeard(lock, backend)));
     }
 
-    /** Returns false without a ledger, or if this role may not keep notes beside it. */
-    private CompletableFuture<Boolean> keep(String id, String text) {
-        return ask(present -> {
-            LedgerNotes kept = present.notes();
-            return kept != null && kept.keep(id, text);
-        });
+    /** Empty if the backend has ended meanwhile. */
+    private CompletionStage<Optional<String>> roleOf(int backend) {
+        return ask(present -> Optional.ofNullable(Query.one(present.plain(), Sql.ROLE, backend))
+                        .map(role -> "the role " + role))
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    /** Only a node with a ledger offers notes. */
+    private final class NoteStore implements NoteBoard.Store {
+        @Override
+        public CompletionStage<Boolean> keep(String id, String text) {
+            return ask(present -> table(present).keep(id, text));
+        }
+
+        @Override
+        public CompletionStage<Boolean> replace(String id, String expected, String text) {
+            return explained(ask(present -> table(present).replace(id, expected, text)));
+        }
+
+        @Override
+        public CompletionStage<Optional<Map<String, String>>> load() {
+            return explained(ask(present -> {
+                try {
+                    return nodeNotes.load(table(present));
+                } finally {
+                    showCondition();
+                }
+            }));
+        }
+
+        private LedgerNotes table(SessionConnection present) {
+            return Objects.requireNonNull(present.notes());
+        }
+
+        private <T> CompletionStage<T> explained(CompletableFuture<T> answer) {
+            return answer.exceptionally(failure -> {
+                String why = failure instanceof NoSessionException
+                        ? failure.getMessage()
+                                + conditions
+                                        .present()
+                                        .problem()
+                                        .map(problem -> " " + problem)
+                                        .orElse("")
+                        : Problems.behind(failure, connector.where()).toString();
+                throw new LocksUnavailableException(why, failure);
+            });
+        }
     }
 
     /** Reads the notes now and in each new session. Keys claimed after this call are not tried until the notes have been read. */
     private void recall() {
-        post(() -> {
-            recalls = true;
-            unread = true;
-        });
-    }
-
-    private void readNotes(SessionConnection present) throws SQLException {
-        unread = false;
-        LedgerNotes kept = present.notes();
-        if (kept == null) {
-            return;
-        }
-        try {
-            notes.read(kept.read());
-        } catch (SQLException e) {
-            if (Problems.isOfConnection(e)) {
-                throw e;
-            }
-            // The table is locked or was altered. That must not end the session and lose its keys.
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "node " + node.name()
-                            + ": can't read the table highlander_notes, so it may start keys that are paused: "
-                            + e.getMessage());
-        }
+        post(nodeNotes::listenerAdded);
     }
 
     private <T> CompletableFuture<T> ask(Errand<T> errand) {
@@ -270,7 +299,7 @@ public final class PostgresSession implements Runnable {
         for (int left = questions.size(); left > 0; left--) {
             Question<?> one = questions.poll();
             if (one != null) {
-                one.tell(answer -> answer.completeExceptionally(new SQLException(why)));
+                one.tell(answer -> answer.completeExceptionally(new NoSessionException(why)));
             }
         }
     }
@@ -357,7 +386,7 @@ public final class PostgresSession implements Runnable {
                 longestLease = admitted.ledger().ceiling();
             }
             conversation.connected(admitted.backend(), admitted.ledger());
-            unread = recalls;
+            nodeNotes.connected();
             connection = made;
             connectedAt = time.nanos();
             lastProblem = null;
@@ -368,7 +397,6 @@ public final class PostgresSession implements Runnable {
                 LOG.log(System.Logger.Level.INFO, "node " + node.name() + ": connected to " + connector.where());
             }
             obstacle.connected(connectedAt);
-            showCondition();
             rehearse();
             return made;
         } catch (Throwable t) {
@@ -387,11 +415,12 @@ public final class PostgresSession implements Runnable {
     }
 
     private void converse(SessionConnection present) throws SQLException, RefusedException {
+        doInbox();
+        readNotes(present); // first, so that a node that can take no key is never shown as ready
+        showCondition();
         while (true) {
             doInbox();
-            if (unread) {
-                readNotes(present);
-            }
+            readNotes(present);
             Request request = conversation.next();
             if (request != null) {
                 if (request instanceof Request.Clean || request instanceof Request.Unlock) {
@@ -425,12 +454,21 @@ public final class PostgresSession implements Runnable {
                 present.close();
                 return;
             } else if (!sendTexts(present) && !answerOne(present) && inbox.isEmpty() && !getReady(present)) {
-                conversation.heard(present.await(conversation.wakeAt() - time.nanos()));
+                conversation.heard(present.await(Math.min(conversation.wakeAt() - time.nanos(), nodeNotes.dueIn())));
             }
         }
     }
 
+    private void readNotes(SessionConnection present) throws SQLException {
+        if (nodeNotes.readIfDue(present.notes())) {
+            showCondition();
+        }
+    }
+
     private Reply execute(SessionConnection present, Request request) throws SQLException, RefusedException {
+        if (request instanceof Request.Try && nodeNotes.forbidsNewKeys()) {
+            return new Reply.Got(Set.of(), true, 0); // these locks count as held by another session
+        }
         if (request instanceof Request.Begin) {
             Set<LockId> elsewhere = neighbours.held(present.plain(), request.locks());
             if (!elsewhere.isEmpty()) {
@@ -480,7 +518,9 @@ public final class PostgresSession implements Runnable {
 
     /** Publishes the condition of a connected node. */
     private void showCondition() {
-        become(obstacle.condition(conversation.runsKeys())
+        boolean runsKeys = conversation.runsKeys();
+        become(obstacle.condition(runsKeys)
+                .or(() -> nodeNotes.condition(runsKeys))
                 .orElse(new Condition(
                         Condition.Phase.READY, neighbours.problem().or(() -> lastShared))));
     }

@@ -175,6 +175,15 @@ public final class Problems {
                 "Give Highlander a source that makes new connections to Postgres.");
     }
 
+    /** The connection of a program that is not a node has failed after its log-in. */
+    public static Problem visitCutShort(SQLException e, String where) {
+        return new Problem(
+                "CONNECTION_LOST",
+                "This program's own connection to Postgres at " + where + " failed, so it can't hear the nodes: "
+                        + message(e),
+                "Check the server and the network, and try again.");
+    }
+
     /** The problem behind a failed connection or request. */
     public static Problem behind(Throwable t, String where) {
         if (t instanceof RefusedException refused) {
@@ -359,7 +368,7 @@ public final class Problems {
     }
 
     /** Whether an error ends the connection. Any other is only the server's answer to a statement. */
-    static boolean isOfConnection(SQLException e) {
+    public static boolean isOfConnection(SQLException e) {
         String state = String.valueOf(e.getSQLState());
         return !state.matches("[0-9A-Z]{5}") || state.startsWith("08") || state.startsWith("57P");
     }

@@ -28,9 +28,11 @@ public final class Query {
     /**
      * Makes the server cancel {@code sql} after waiting {@code lockMillis} for a lock. Otherwise the statement would keep
      * waiting after its client has left. The limit ends with the transaction, so it reaches no other client of a pooler.
+     *
+     * <p>The statement also fails if row-level security applies, because hidden rows would look like missing ones.
      */
     public static String within(long lockMillis, String sql) {
-        return LIMIT + lockMillis + "', true);\n" + sql;
+        return LIMIT + lockMillis + "', true), pg_catalog.set_config('row_security', 'off', true);\n" + sql;
     }
 
     /** Executes statements as one transaction in one round trip, so that a client that is cut off leaves no lock behind. */

@@ -91,11 +91,21 @@ public enum SideTables {
         return LedgerSchema.withGrants(create, in(schema), roles);
     }
 
+    /** Finds this table. Creates a missing one if this role may, because earlier versions create only the ledger. */
+    public TableAccess created(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
+        TableAccess access = TableAccess.of(connection, in(ledger.schema()));
+        if (access.exists() || !access.creates()) {
+            return access;
+        }
+        complete(connection, ledger, lockMillis);
+        return TableAccess.of(connection, access.table());
+    }
+
     /**
      * Creates all missing tables, with the owner and the grants of {@code ledger}. Does nothing if this role may not create
      * tables in that schema.
      */
-    public static void complete(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
+    static void complete(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
         String schema = ledger.schema();
         String names = "{" + RUNS.table + "," + NOTES.table + "," + TICKS.table + "}";
         List<String> missing = Query.texts(connection, MISSING, names, schema, TICKS.table);

@@ -184,7 +184,15 @@ public final class Sql {
             + " and l.database = (select oid from pg_database where datname = current_database())"
             + " and l.mode = 'ExclusiveLock' and l.classid = ?::int::oid and l.objid = ?::int::oid and l.objsubid = ?";
 
+    static final String ROLE = "select usename from pg_stat_activity where pid = ?";
+
     public static final String ANSWER = "select pg_notify(?, m)" + AT_ONCE + " from unnest(?::text[]) m";
+
+    /** The names of the sessions that share a lease lock. */
+    static final String NODES = "select coalesce(a.application_name, '') from pg_locks l"
+            + " join pg_stat_activity a on a.pid = l.pid where l.locktype = 'advisory' and l.granted"
+            + " and l.database = (select oid from pg_database where datname = current_database())"
+            + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objsubid = 2";
 
     public static final String NODES_AND_LOCKS =
             "select l.pid, a.application_name, host(a.client_addr), l.classid::bigint,"

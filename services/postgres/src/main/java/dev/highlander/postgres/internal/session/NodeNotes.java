@@ -1,0 +1,135 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.postgres.internal.protocol.Intervals;
+import dev.highlander.time.Time;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the notes for a node, and knows what follows if it can't. A node that has not read them in its session takes no key,
+ * because the key may be paused. After a later failure, it goes on with the notes that it knows. Used by the session's thread.
+ */
+final class NodeNotes {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+    private static final String UNREADABLE = "NOTES_UNREADABLE";
+    private static final String TAKES_NOTHING = "This node takes no key until it has read the pauses and drains there.";
+    private static final String MAY_MISS = "This node may miss pauses and drains.";
+    private static final String STILL_EMPTY =
+            "The table is still empty, but this node can't read later pauses and drains.";
+
+    private final SessionSettings settings;
+    private final Time time;
+    private final Consumer<Map<String, String>> listeners;
+
+    private boolean hasListener;
+    /** Whether a listener has yet to get the notes in this session. */
+    private boolean unread;
+
+    private boolean failed;
+    private long readAt;
+    private @Nullable Problem problem;
+    private String logged = "";
+
+    NodeNotes(SessionSettings settings, Time time, Consumer<Map<String, String>> listeners) {
+        this.settings = settings;
+        this.time = time;
+        this.listeners = listeners;
+    }
+
+    void listenerAdded() {
+        hasListener = settings.keepsLedger();
+        connected();
+    }
+
+    void connected() {
+        unread = hasListener;
+        readAt = time.nanos();
+    }
+
+    boolean forbidsNewKeys() {
+        return unread;
+    }
+
+    /** The nanoseconds until {@link #readIfDue} has work. */
+    long dueIn() {
+        return unread || failed ? readAt - time.nanos() : Long.MAX_VALUE;
+    }
+
+    /** Returns whether a read was due. A table that can't be read must not end the session, which would lose its keys. */
+    boolean readIfDue(@Nullable LedgerNotes table) throws SQLException {
+        if (table == null || dueIn() > 0) {
+            return false;
+        }
+        try {
+            var unused = load(table);
+        } catch (RefusedException e) {
+            // The condition and the log show the problem.
+        }
+        return true;
+    }
+
+    /** Reads the notes, and passes them to the listeners. */
+    Optional<Map<String, String>> load(LedgerNotes table) throws SQLException, RefusedException {
+        LedgerNotes.Reading reading;
+        try {
+            reading = table.read(settings.lockMillis() / 4); // a check may be waiting
+        } catch (RefusedException e) {
+            fail(e.problem());
+            throw e;
+        } catch (SQLException e) {
+            if (Problems.isOfConnection(e)) {
+                throw e;
+            }
+            Problem why = Problems.of(e, "this server");
+            fail(why);
+            throw new RefusedException(why, e);
+        }
+        if (reading.warning().isPresent()) {
+            show(reading.warning().get(), STILL_EMPTY);
+        } else if (problem != null) {
+            problem = null;
+            logged = "";
+            log(System.Logger.Level.INFO, "can read pauses and drains again");
+        }
+        boolean awaited = unread;
+        unread = false;
+        failed = false;
+        if (awaited || reading.notes().isPresent()) {
+            listeners.accept(reading.notes().orElse(Map.of()));
+        }
+        return reading.notes();
+    }
+
+    private void fail(Problem why) {
+        failed = true;
+        readAt = time.nanos() + Intervals.poll(settings.lease());
+        show(why, unread ? TAKES_NOTHING : MAY_MISS);
+    }
+
+    /** A problem that passes by itself keeps its code, so that it does not count as a refusal. */
+    private void show(Problem why, String consequence) {
+        String code = Problems.isRefusal(why) ? UNREADABLE : why.code();
+        problem = new Problem(code, why.what() + " " + consequence, why.remedy());
+        if (!logged.equals(code + consequence)) {
+            logged = code + consequence;
+            log(System.Logger.Level.WARNING, problem.toString());
+        }
+    }
+
+    private void log(System.Logger.Level level, String text) {
+        LOG.log(level, "node " + settings.node().name() + ": " + text);
+    }
+
+    /** The condition that names the problem, if there is one. As with an {@link Obstacle}, a node that runs keys stays ready. */
+    Optional<Condition> condition(boolean runsKeys) {
+        return Optional.ofNullable(problem)
+                .map(why -> unread && failed && !runsKeys
+                        ? Problems.conditionOf(why)
+                        : new Condition(Condition.Phase.READY, Optional.of(why)));
+    }
+}
