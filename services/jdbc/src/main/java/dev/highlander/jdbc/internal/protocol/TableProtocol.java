@@ -71,6 +71,9 @@ public final class TableProtocol {
     private long lookAt;
     private long countAt;
     private long readFreeAt;
+    /** After a load, other requests have the connection for as long as the load took, at most for a poll. */
+    private long loadAt;
+
     private boolean countDiffers;
     /**
      * The last heartbeat was so slow that the next is already due. One other request goes first, or heartbeats would starve it.
@@ -149,7 +152,7 @@ public final class TableProtocol {
     private long nextDueAt() {
         LongStream.Builder times = LongStream.builder().add(setbacks.nextRetryAt(now.at()));
         if (run != null) {
-            times.add(beatAt).add(pollAt).add(beats.nextDeadAt(now.at()));
+            times.add(beatAt).add(pollAt).add(questions.isEmpty() ? NEVER : loadAt).add(beats.nextDeadAt(now.at()));
             if (isSettled()) {
                 times.add(countAt).add(open.isEmpty() ? NEVER : readFreeAt);
                 free.keySet().forEach(key -> times.add(contest(key).leftUntil));
@@ -324,12 +327,13 @@ public final class TableProtocol {
     /** The caller must send the returned request, because {@link Mailbox#next} returns some requests only once. */
     private @Nullable Request nextQuestion(Run present) {
         boolean beatsFirst = present.holds > 0 && now.at() >= beatAt; // a child depends on the heartbeat
-        if (!questions.isEmpty()) {
-            Request first = questions.values().iterator().next();
-            if (!(first instanceof Request.Load)) {
-                return first;
+        for (Request question : questions.values()) {
+            if (!(question instanceof Request.Load)) {
+                return question;
             }
-            return beatsFirst ? null : new Request.Load(Collections.max(loads())); // one read answers all of them
+            if (!beatsFirst && now.at() >= loadAt) {
+                return new Request.Load(Collections.max(loads())); // one read answers all of them
+            }
         }
         return beatsFirst || !allows(Request.AboutTexts.class) ? null : mailbox.next(now.at());
     }
@@ -419,6 +423,9 @@ public final class TableProtocol {
 
     private void replied(Flight done, Reply reply) {
         flight = null;
+        if (done.request instanceof Request.Load) {
+            loadAt = now.at() + Math.min(rules.poll(), now.at() - done.sent.at());
+        }
         if (reply instanceof Reply.Undone) {
             pausedUntil = now.at() + rules.poll() / 4;
             failed(done.request, reply);

@@ -15,6 +15,12 @@ final class NoteTable {
     private static final String UPDATE =
             "update highlander_note set text_kept = ? where namespace_id = ? and note_id = ?";
     private static final String DELETE = "delete from highlander_note where namespace_id = ? and note_id = ?";
+    /** Returns a row if Postgres hides all notes from this user without an error, because no policy lets it read any. */
+    private static final String HIDDEN = "select 1 from pg_type t"
+            + " where t.oid = pg_typeof((select n from highlander_note n where false))"
+            + " and row_security_active(t.typrelid) and not exists (select 1 from pg_policy p, unnest(p.polroles) r"
+            + " where p.polrelid = t.typrelid and p.polpermissive and p.polcmd in ('r', '*')"
+            + " and case when r = 0 then true else pg_has_role(r, 'usage') end)";
 
     private final Statements statements;
     private final String namespace;
@@ -31,7 +37,12 @@ final class NoteTable {
      */
     Optional<Map<String, String>> read() throws SQLException, RefusedException {
         try {
-            return Optional.of(all());
+            Map<String, String> notes = all();
+            if (notes.isEmpty() && isHidden()) {
+                throw new RefusedException(Problems.notesHidden(
+                        statements.user(), statements.qualified("create policy highlander_read on " + NAME)));
+            }
+            return Optional.of(notes);
         } catch (SQLException e) {
             if (Errors.isMissingTable(e)) {
                 return Optional.empty();
@@ -42,6 +53,11 @@ final class NoteTable {
 
     private Map<String, String> all() throws SQLException {
         return statements.queryMap(Sql.of(READ, namespace), row -> row.getString(2));
+    }
+
+    private boolean isHidden() throws SQLException {
+        return statements.dialect() == Dialect.POSTGRES
+                && !statements.query(Sql.of(HIDDEN), row -> true).isEmpty();
     }
 
     /** Writes a note, whatever it was. An empty text removes it. */

@@ -171,6 +171,13 @@ public final class Problems {
                 "Execute \"" + grant + "\". If the table is missing, create it as " + PRINTER + " prints it.");
     }
 
+    static Problem notesHidden(String user, String createPolicy) {
+        return new Problem(
+                "NOTES_DENIED",
+                "Row-level security hides the drains and pauses in the table highlander_note from the user " + user + ".",
+                "Execute \"" + createPolicy + " for select using (true)\". It shows the rows to each user who may read the table.");
+    }
+
     static Problem notesLocked(String verb, SQLException e) {
         return new Problem(
                 "LOCKED",

@@ -247,7 +247,8 @@ public final class Statements {
                 : "E'" + value.toString().replace("\\", "\\\\").replace("'", "''") + "'";
     }
 
-    private String qualified(String text) {
+    /** Puts the schema before each table that {@code text} names. */
+    String qualified(String text) {
         return prefix.isEmpty() ? text : TABLE.matcher(text).replaceAll("$1 " + Matcher.quoteReplacement(prefix));
     }
 }

@@ -67,6 +67,17 @@ class MailboxTest {
     }
 
     @Test
+    void a_new_node_hears_its_own_first_text_although_it_skips_older_ones() {
+        TextRow before = new TextRow("them", 1, "before");
+        mailbox.send("ours");
+
+        assertThat(poll(before)).isEmpty();
+        assertThat(mailbox.next(now)).isInstanceOf(Request.Say.class);
+        mailbox.said();
+        assertThat(poll(before, new TextRow("us", 1, "ours"))).containsExactly("ours");
+    }
+
+    @Test
     void a_text_is_deleted_by_its_sender_and_later_by_anybody() {
         mailbox.send("ours");
         mailbox.polled(0);

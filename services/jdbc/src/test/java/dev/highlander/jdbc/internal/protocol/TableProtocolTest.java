@@ -43,7 +43,7 @@ final class TableProtocolTest {
                 on(new Event.Replied(send.number(), failure));
                 return;
             }
-            Reply reply = send.request() instanceof Request.Recall
+            Reply reply = send.request() instanceof Request.Recall || send.request() instanceof Request.Load
                     ? NOTES
                     : tables.execute(send.request(), Set.copyOf(tables.runs()), now);
             on(new Event.Replied(send.number(), lost.test(send.request()) ? failure : reply));
@@ -297,6 +297,64 @@ final class TableProtocolTest {
             assertThat(before).isEmpty();
             next = protocol.on(new Event.Replied(send.number(), reply), new Moment(now, 0, 0));
         }
+    }
+
+    @Test
+    void one_read_answers_the_loads_that_wait_but_none_that_came_after_it_was_sent() {
+        awaitFirstGrants();
+        Action.Send first = (Action.Send) protocol.on(new Event.Ask(new Request.Load(1)), new Moment(now, 0, 0))
+                .get(0);
+        on(new Event.Ask(new Request.Load(2)));
+        on(new Event.Ask(new Request.Load(3)));
+        Reply outdated = new Reply.Notes(Map.of());
+
+        on(new Event.Replied(first.number(), outdated));
+
+        assertThat(all(Action.Answer.class))
+                .containsExactly(new Action.Answer(1, outdated), new Action.Answer(2, NOTES), new Action.Answer(3, NOTES));
+        assertThat(count(Request.Load.class)).isEqualTo(1);
+    }
+
+    @Test
+    void loads_that_wait_for_a_lock_delay_no_heartbeat_and_starve_no_other_request() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        List<Action> seen = new ArrayList<>();
+        long question = 0;
+        Action.@Nullable Send send = null;
+        for (long end = now + 3 * L; now < end; now += SECOND / 100) {
+            Event event = ++question == 2 ? new Event.Claim(2, "b", "b") : new Event.Ask(new Request.Load(question));
+            List<Action> next = new ArrayList<>(protocol.on(event, new Moment(now, 0, 0)));
+            if (send != null) {
+                boolean isLoad = send.request() instanceof Request.Load;
+                now += isLoad ? Lease.DEFAULT.margin() : 0;
+                Reply reply = isLoad ? new Reply.Refused() : tables.execute(send.request(), Set.copyOf(tables.runs()), now);
+                next.addAll(protocol.on(new Event.Replied(send.number(), reply), new Moment(now, 0, 0)));
+            }
+            send = null;
+            for (Action action : next) {
+                send = action instanceof Action.Send another ? another : send;
+            }
+            seen.addAll(next);
+        }
+
+        assertThat(seen).noneMatch(Action.Lose.class::isInstance).anyMatch(Action.Answer.class::isInstance);
+        assertThat(seen).filteredOn(Action.Trust.class::isInstance).hasSizeGreaterThanOrEqualTo(10);
+        assertThat(seen).filteredOn(Action.Grant.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void a_replace_whose_reply_is_lost_fails_and_is_not_sent_again() {
+        awaitFirstGrants();
+        Action.Send sent = (Action.Send)
+                protocol.on(new Event.Ask(new Request.Replace(1, "id", "", "paused")), new Moment(now, 0, 0))
+                        .get(0);
+
+        on(new Event.Replied(sent.number(), new Reply.None()));
+        pass(L);
+
+        assertThat(all(Action.Answer.class)).containsExactly(new Action.Answer(1, new Reply.None()));
+        assertThat(count(Request.Replace.class)).isZero();
     }
 
     @Test

@@ -1,0 +1,137 @@
+package dev.highlander.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.jdbc.internal.connection.UrlConnector;
+import dev.highlander.jdbc.internal.sql.TableDirectory;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Notes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Nodes and visitors took a table of notes that they may not read for an empty one, so paused keys ran. */
+@Execution(ExecutionMode.CONCURRENT)
+final class DeniedNotesTest {
+    private static final String ID = UUID.randomUUID().toString();
+    private static final String GRANT = "grant select on highlander_note to ORDINARY";
+
+    private final String database = "jdbc:h2:mem:" + UUID.randomUUID();
+    private final String administrator = database + ";DB_CLOSE_DELAY=-1";
+    private final String ordinary = database + ";USER=" + JdbcContract.USER;
+
+    @BeforeEach
+    void grant() throws Exception {
+        JdbcContract.administer(administrator, "h2", "create user " + JdbcContract.USER + " password ''");
+        Administrator.execute(
+                Nodes.settled(administrator), "grant select, insert on highlander_here to " + JdbcContract.USER);
+    }
+
+    private void revoke(String privileges) throws Exception {
+        Administrator.execute(administrator, "revoke " + privileges + " on highlander_note from " + JdbcContract.USER);
+    }
+
+    private static Notes listenedTo(JdbcLocks locks) {
+        Notes notes = locks.notes().orElseThrow();
+        notes.listen(all -> {});
+        return notes;
+    }
+
+    private static <T> T await(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(2, TimeUnit.MINUTES);
+    }
+
+    private Object readByVisitor() throws InterruptedException {
+        return new TableDirectory(new UrlConnector(ordinary, new Properties()), null).notes(Namespace.DEFAULT);
+    }
+
+    @Test
+    void a_node_takes_no_key_until_it_may_read_them() throws Exception {
+        revoke("all");
+        try (JdbcLocks locks = JdbcLocks.connect(ordinary)) {
+            listenedTo(locks);
+            Claimed relay = new Claimed(locks, "relay");
+
+            Condition refused = Nodes.awaitCondition(locks, now -> now.phase() == Phase.REFUSED || relay.isStartable());
+            assertThat(refused.problem().toString()).contains(GRANT, "NOTES_DENIED");
+            assertThat(relay.isStartable()).isFalse();
+
+            Administrator.execute(administrator, GRANT);
+            relay.end();
+            Nodes.awaitCondition(locks, Condition.ready()::equals);
+        }
+    }
+
+    @Test
+    void a_node_that_has_read_them_goes_on_and_shows_the_problem_until_a_read_succeeds() throws Exception {
+        try (JdbcLocks locks = JdbcLocks.connect(ordinary)) {
+            Notes notes = listenedTo(locks);
+            new Claimed(locks, "first").end();
+            revoke("all");
+
+            assertThatThrownBy(() -> await(notes.load()))
+                    .cause()
+                    .isInstanceOf(LocksUnavailableException.class)
+                    .hasMessageContaining(GRANT);
+            new Claimed(locks, "second").end();
+            assertThat(Nodes.awaitProblem(locks, "NOTES_DENIED").phase()).isEqualTo(Phase.READY);
+
+            Administrator.execute(administrator, GRANT);
+            assertThat(await(notes.load())).contains(Map.of());
+            Nodes.awaitCondition(locks, Condition.ready()::equals);
+        }
+    }
+
+    @Test
+    void a_node_needs_only_select_and_then_cannot_write_them() throws Exception {
+        revoke("insert, update, delete");
+        try (JdbcLocks operator = JdbcLocks.connect(administrator);
+                JdbcLocks locks = JdbcLocks.connect(ordinary)) {
+            await(operator.notes().orElseThrow().replace(ID, "", "paused"));
+            Notes notes = listenedTo(locks);
+            new Claimed(locks, "relay").end();
+
+            assertThatThrownBy(() -> await(notes.replace(ID, "paused", "resumed")))
+                    .cause()
+                    .isInstanceOf(LocksUnavailableException.class)
+                    .hasMessageContaining("grant select, insert, update, delete on highlander_note to ORDINARY");
+            assertThat(await(notes.load())).contains(Map.of(ID, "paused"));
+            Nodes.awaitCondition(locks, Condition.ready()::equals);
+        }
+    }
+
+    @Test
+    void a_visitor_is_told_the_grant() throws Exception {
+        revoke("all");
+
+        assertThatThrownBy(this::readByVisitor)
+                .isInstanceOf(LocksUnavailableException.class)
+                .hasMessageContaining(GRANT);
+    }
+
+    @Test
+    void a_missing_table_stores_nothing_and_keeps_no_node_from_a_key() throws Exception {
+        Administrator.execute(administrator, "drop table highlander_note");
+        try (JdbcLocks locks = JdbcLocks.connect(ordinary)) {
+            Notes notes = listenedTo(locks);
+            new Claimed(locks, "relay").end();
+
+            assertThat(await(notes.load())).isEmpty();
+            assertThat(readByVisitor()).isEqualTo(Optional.empty());
+            assertThatThrownBy(() -> await(notes.replace(ID, "", "paused")))
+                    .hasCauseInstanceOf(LocksUnavailableException.class);
+            assertThat(Nodes.awaitProblem(locks, "TABLES_UNREADABLE").phase()).isEqualTo(Phase.READY);
+        }
+    }
+}
