@@ -31,6 +31,8 @@ public final class FirstConnection {
     /** The problem code that a peer cluster reports if this node can't listen at its address. */
     private static final String NO_ADDRESS = "CANNOT_JOIN";
 
+    private static final String FILE_DENIED = "LOCK_FILE_DENIED";
+
     /**
      * The decision to give up.
      *
@@ -41,7 +43,9 @@ public final class FirstConnection {
 
     private final Duration limit;
     private final CompletableFuture<Optional<GivenUp>> decided = new CompletableFuture<>();
+    private final CompletableFuture<GivenUp> shutOut = new CompletableFuture<>();
     private volatile @Nullable Problem last;
+    private volatile boolean isLate;
 
     /** {@code limit} is how long to try; zero means no limit. */
     FirstConnection(Duration limit) {
@@ -58,6 +62,9 @@ public final class FirstConnection {
 
     void condition(Condition condition) {
         condition.problem().ifPresent(problem -> last = problem);
+        if (!isLate && !limit.isZero() && condition.problem().map(Problem::code).orElse("").equals(FILE_DENIED)) {
+            shutOut.complete(new GivenUp(ExitStatus.REFUSED, ""));
+        }
         if (condition.isReached()) {
             decided.complete(Optional.empty());
         } else if (condition.phase() == Phase.REFUSED && !limit.isZero() && !passes(condition)) {
@@ -76,6 +83,7 @@ public final class FirstConnection {
     }
 
     void timeOut() {
+        isLate = true;
         Problem problem = last;
         decided.complete(Optional.of(new GivenUp(
                 ExitStatus.UNAVAILABLE,
@@ -84,6 +92,11 @@ public final class FirstConnection {
                                 ? ", and gave no reason. Give"
                                 : " [" + problem.code() + "]. Fix that, or give")
                         + " --connect-timeout more time, or 0 to try for ever.")));
+    }
+
+    /** Completes if the lock file of the key is denied within the limit. Lock files count as connected before it is opened. */
+    CompletableFuture<GivenUp> shutOut() {
+        return shutOut;
     }
 
     /** Completes once, and always normally. The result is empty if the lock service can be used. */

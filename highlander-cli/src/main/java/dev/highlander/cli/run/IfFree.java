@@ -4,10 +4,11 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.TermStart;
-import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.time.Time;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,7 @@ final class IfFree {
         int sameName = 0;
         try {
             while (!run.closed().toCompletableFuture().isDone()) {
-                if (run.state() == State.STANDBY && locks.condition().phase() == Phase.READY) {
+                if (run.state() == State.STANDBY && locks.condition().isReached()) {
                     found.compareAndSet(Found.FREE, Found.NOTHING); // the key was lost
                     Optional<Standstill> standstill = run.standstill();
                     if (standstill.isPresent() && giveUp(run, standstill.get().toString())) {
@@ -72,6 +73,7 @@ final class IfFree {
                     sameName = same ? sameName + 1 : 0;
                     if (holder != null
                             && (!same || sameName >= SAME_NAME_LOOKS)
+                            && isAlive(locks, key, holder)
                             && giveUp(run, holder.node() + " holds the key")) {
                         return;
                     }
@@ -86,6 +88,25 @@ final class IfFree {
     /** Returns false if the key was granted meanwhile. */
     private boolean giveUp(Singleton run, String why) {
         return run.state() == State.STANDBY && found.compareAndSet(Found.NOTHING, Found.TAKEN) && taken.complete(why);
+    }
+
+    /**
+     * A holder without an address may be a row that a killed node has left in a table. The directory waits until that node has
+     * sent a heartbeat or counts as dead. Giving up earlier would leave the row there for every later run.
+     */
+    private static boolean isAlive(Locks locks, Key key, Holder holder) throws InterruptedException {
+        KeyDirectory directory = locks.keyDirectory().orElse(null);
+        if (holder.address().isPresent() || directory == null) {
+            return true;
+        }
+        try {
+            return directory.read().stream()
+                    .anyMatch(entry -> entry.holder()
+                            .filter(listed -> entry.key().equals(key) || listed.node().equals(holder.node()))
+                            .isPresent());
+        } catch (LocksUnavailableException e) {
+            return true; // the server may allow no second connection
+        }
     }
 
     private static Optional<Holder> holder(Locks locks, Key key) throws InterruptedException {

@@ -44,6 +44,22 @@ class FirstConnectionTest {
         assertThat(decided(first)).isEmpty();
     }
 
+    /** Lock files are ready before the file of the key is opened. */
+    @Test
+    void a_lock_file_that_this_user_may_not_open_ends_a_run_that_has_just_begun() {
+        Condition denied = Condition.refused(new Problem("LOCK_FILE_DENIED", "x.", "y."));
+        FirstConnection late = new FirstConnection(Duration.ofSeconds(30));
+        first.condition(Condition.ready());
+        late.condition(Condition.ready());
+        late.timeOut();
+
+        first.condition(denied);
+        late.condition(denied);
+
+        assertThat(first.shutOut()).isCompletedWithValue(new GivenUp(ExitStatus.REFUSED, ""));
+        assertThat(late.shutOut()).isNotDone();
+    }
+
     @Test
     void a_refusal_ends_it_at_once() {
         first.condition(Condition.refused(PASSWORD));
