@@ -62,7 +62,9 @@ public final class FirstConnection {
 
     void condition(Condition condition) {
         condition.problem().ifPresent(problem -> last = problem);
-        if (!isLate && !limit.isZero() && condition.problem().map(Problem::code).orElse("").equals(FILE_DENIED)) {
+        if (!isLate
+                && !limit.isZero()
+                && condition.problem().map(Problem::code).orElse("").equals(FILE_DENIED)) {
             shutOut.complete(new GivenUp(ExitStatus.REFUSED, ""));
         }
         if (condition.isReached()) {

@@ -102,7 +102,8 @@ final class IfFree {
         try {
             return directory.read().stream()
                     .anyMatch(entry -> entry.holder()
-                            .filter(listed -> entry.key().equals(key) || listed.node().equals(holder.node()))
+                            .filter(listed ->
+                                    entry.key().equals(key) || listed.node().equals(holder.node()))
                             .isPresent());
         } catch (LocksUnavailableException e) {
             return true; // the server may allow no second connection

@@ -132,7 +132,8 @@ public final class Run {
         CompletableFuture.anyOf(closed, decided).join();
         GivenUp givenUp = decided.getNow(Optional.empty()).orElse(null);
         if (givenUp == null) {
-            CompletableFuture<GivenUp> taken = ifFree.taken().thenApply(Run::taken).applyToEither(firstConnection.shutOut(), first -> first);
+            CompletableFuture<GivenUp> taken =
+                    ifFree.taken().thenApply(Run::taken).applyToEither(firstConnection.shutOut(), first -> first);
             CompletableFuture.anyOf(closed, taken).join();
             givenUp = taken.getNow(null);
         }

@@ -84,7 +84,8 @@ class IfFreeOnTablesTest {
     void a_job_takes_the_key_of_a_killed_holder() throws SQLException {
         held.close();
         holder.close();
-        execute("insert into highlander_node (run_id, beat, freed, lease_ms, name) values ('run', 7, 0, 1000, 'killed')");
+        execute(
+                "insert into highlander_node (run_id, beat, freed, lease_ms, name) values ('run', 7, 0, 1000, 'killed')");
         execute("update highlander_key set holder = 'run'");
         try (JdbcLocks locks = connect("node-b");
                 Singleton job = start(locks)) {

@@ -38,7 +38,12 @@ class DirectoryOfTwoUsersTest {
         chmod(parent, "755");
         Path classes = parent.resolve("classes");
         for (Class<?> each : List.of(LocalLocks.class, OtherUser.class)) {
-            copy(Path.of(each.getProtectionDomain().getCodeSource().getLocation().toURI()), classes);
+            copy(
+                    Path.of(each.getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toURI()),
+                    classes);
         }
         anna = new OtherUser(65531, 65531, GROUP, classes);
         ben = new OtherUser(65532, 65532, GROUP, classes);

@@ -85,7 +85,10 @@ final class OtherUser implements AutoCloseable {
             case "take" -> take(locks);
             case "list" -> locks.keyDirectory().orElseThrow().read();
             case "load" -> load(notes);
-            case "write" -> notes.replace(NOTE, load(notes), load(notes) + "x").toCompletableFuture().get();
+            case "write" ->
+                notes.replace(NOTE, load(notes), load(notes) + "x")
+                        .toCompletableFuture()
+                        .get();
             case "count" -> count(notes);
             case "say" -> say(locks.directory());
             default -> throw new IllegalArgumentException(command);
@@ -100,7 +103,8 @@ final class OtherUser implements AutoCloseable {
     private static String count(Notes notes) throws Exception {
         for (int written = 0; written < 50; ) {
             String seen = load(notes);
-            written += notes.replace(NOTE, seen, seen + "x").toCompletableFuture().get() ? 1 : 0;
+            written +=
+                    notes.replace(NOTE, seen, seen + "x").toCompletableFuture().get() ? 1 : 0;
         }
         return "counted";
     }

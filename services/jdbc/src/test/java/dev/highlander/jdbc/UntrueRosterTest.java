@@ -55,7 +55,11 @@ final class UntrueRosterTest {
         leaveTheRowsOfAKilledHolder();
         try (JdbcLocks idle = JdbcLocks.connect(url)) {
             await().atMost(Duration.ofMinutes(2))
-                    .until(() -> idle.holder(Key.of("paused")).toCompletableFuture().get(), Optional::isEmpty);
+                    .until(
+                            () -> idle.holder(Key.of("paused"))
+                                    .toCompletableFuture()
+                                    .get(),
+                            Optional::isEmpty);
         }
     }
 

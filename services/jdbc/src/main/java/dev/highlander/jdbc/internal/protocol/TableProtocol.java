@@ -152,7 +152,10 @@ public final class TableProtocol {
     private long nextDueAt() {
         LongStream.Builder times = LongStream.builder().add(setbacks.nextRetryAt(now.at()));
         if (run != null) {
-            times.add(beatAt).add(pollAt).add(questions.isEmpty() ? NEVER : loadAt).add(beats.nextDeadAt(now.at()));
+            times.add(beatAt)
+                    .add(pollAt)
+                    .add(questions.isEmpty() ? NEVER : loadAt)
+                    .add(beats.nextDeadAt(now.at()));
             if (isSettled()) {
                 times.add(countAt).add(open.isEmpty() ? NEVER : readFreeAt);
                 free.keySet().forEach(key -> times.add(contest(key).leftUntil));

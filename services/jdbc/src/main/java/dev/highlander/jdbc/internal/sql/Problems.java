@@ -174,8 +174,10 @@ public final class Problems {
     static Problem notesHidden(String user, String createPolicy) {
         return new Problem(
                 "NOTES_DENIED",
-                "Row-level security hides the drains and pauses in the table highlander_note from the user " + user + ".",
-                "Execute \"" + createPolicy + " for select using (true)\". It shows the rows to each user who may read the table.");
+                "Row-level security hides the drains and pauses in the table highlander_note from the user " + user
+                        + ".",
+                "Execute \"" + createPolicy
+                        + " for select using (true)\". It shows the rows to each user who may read the table.");
     }
 
     static Problem notesLocked(String verb, SQLException e) {

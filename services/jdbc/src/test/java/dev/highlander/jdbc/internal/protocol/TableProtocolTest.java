@@ -311,7 +311,8 @@ final class TableProtocolTest {
         on(new Event.Replied(first.number(), outdated));
 
         assertThat(all(Action.Answer.class))
-                .containsExactly(new Action.Answer(1, outdated), new Action.Answer(2, NOTES), new Action.Answer(3, NOTES));
+                .containsExactly(
+                        new Action.Answer(1, outdated), new Action.Answer(2, NOTES), new Action.Answer(3, NOTES));
         assertThat(count(Request.Load.class)).isEqualTo(1);
     }
 
@@ -328,7 +329,8 @@ final class TableProtocolTest {
             if (send != null) {
                 boolean isLoad = send.request() instanceof Request.Load;
                 now += isLoad ? Lease.DEFAULT.margin() : 0;
-                Reply reply = isLoad ? new Reply.Refused() : tables.execute(send.request(), Set.copyOf(tables.runs()), now);
+                Reply reply =
+                        isLoad ? new Reply.Refused() : tables.execute(send.request(), Set.copyOf(tables.runs()), now);
                 next.addAll(protocol.on(new Event.Replied(send.number(), reply), new Moment(now, 0, 0)));
             }
             send = null;
