@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +42,7 @@ public final class LocalNotes implements NoteBoard.Store {
     private final Time time;
     private final Runnable whenChanged;
     private final NoteBoard board = new NoteBoard(this, this::recall);
-    private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
+    private final Map<Object, CompletableFuture<?>> unanswered = new ConcurrentHashMap<>();
 
     private volatile boolean isAwaited;
     private volatile @Nullable Problem problem;
@@ -101,7 +100,7 @@ public final class LocalNotes implements NoteBoard.Store {
         synchronized (this) {
             closed = true;
         }
-        unanswered.forEach(LocalNotes::refuse);
+        unanswered.values().forEach(LocalNotes::refuse);
     }
 
     @Override
@@ -211,8 +210,9 @@ public final class LocalNotes implements NoteBoard.Store {
 
     private <T> CompletionStage<T> ask(Work<T> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        unanswered.add(answer);
-        var unused = answer.whenComplete((result, failure) -> unanswered.remove(answer));
+        Object ticket = new Object();
+        unanswered.put(ticket, answer);
+        var unused = answer.whenComplete((result, failure) -> unanswered.remove(ticket));
         if (closed) {
             refuse(answer);
         } else {

@@ -38,7 +38,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,7 +72,7 @@ public final class JdbcSession {
     /** The open questions, by their numbers. */
     private final Map<Long, Asked> questions = new HashMap<>();
     /** The replies that callers wait for, including those whose questions the work thread has not seen yet. */
-    private final Set<CompletableFuture<Reply>> unanswered = ConcurrentHashMap.newKeySet();
+    private final Map<Object, CompletableFuture<Reply>> unanswered = new ConcurrentHashMap<>();
 
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
@@ -155,8 +154,9 @@ public final class JdbcSession {
 
     private <T> CompletableFuture<T> ask(LongFunction<Request.Question> question, Function<Reply, T> read) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        unanswered.add(reply);
-        var unused = reply.whenComplete((result, failure) -> unanswered.remove(reply));
+        Object ticket = new Object();
+        unanswered.put(ticket, reply);
+        var unused = reply.whenComplete((result, failure) -> unanswered.remove(ticket));
         if (finished.isDone()) {
             refuseUnanswered();
         }
@@ -169,7 +169,8 @@ public final class JdbcSession {
     }
 
     private void refuseUnanswered() {
-        unanswered.forEach(reply -> reply.completeExceptionally(new IllegalStateException("These locks are closed.")));
+        RuntimeException closed = new IllegalStateException("These locks are closed.");
+        unanswered.values().forEach(reply -> reply.completeExceptionally(closed));
     }
 
     /**
