@@ -140,6 +140,10 @@
          keep the processors busy. -->
     <profile>
       <id>thorough</id>
+      <properties>
+        <!-- Most long tests wait for leases, and all later modules wait for this one. -->
+        <forkCount>4</forkCount>
+      </properties>
       <build>
         <plugins>
           <plugin>

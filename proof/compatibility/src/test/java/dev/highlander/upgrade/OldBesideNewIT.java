@@ -36,6 +36,7 @@ class OldBesideNewIT {
             + "'; exit 99; }; echo \"runs with token $HIGHLANDER_TOKEN\"; exec cat";
 
     private static final String TOKEN = "runs with token ";
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Version v1;
     private static Version v2;
@@ -194,17 +195,23 @@ class OldBesideNewIT {
         }
     }
 
-    /** The versions hand the key to and fro, by orderly stops and by kills. Returns who held it. */
+    /**
+     * The versions hand the key to and fro, by an orderly stop and by a kill. With {@code -Pdrills}, each version ends in both ways.
+     * Returns who held the key.
+     */
     private List<String> takeTurns(LockService service, Version first) throws Exception {
         Running holder = node(service, "job", first);
         List<String> holders = new ArrayList<>(List.of(holder.name()));
         List<Long> tokens = new ArrayList<>(List.of(token(holder)));
-        for (int turn = 0; turn < 4; turn++) {
+        int turns = LONG ? 4 : 2;
+        for (int turn = 0; turn < turns; turn++) {
             Running standby = node(service, "job", other(holder.version()), holder);
             awaitStandby(standby, holder);
             if (turn < 2) {
                 outwait(service, standby, holder);
-                assertBothSee(service, holder, standby);
+                assertStatus(service, holder, standby);
+            }
+            if (turn < turns / 2) {
                 holder.terminate();
             } else {
                 holder.kill();
@@ -232,8 +239,9 @@ class OldBesideNewIT {
         other.terminate();
     }
 
-    private void assertBothSee(LockService service, Running holder, Running standby) throws Exception {
-        for (Version version : List.of(v1, present)) {
+    /** The command of the standby's version sees the holder of the other version. With {@code -Pdrills}, both versions look. */
+    private void assertStatus(LockService service, Running holder, Running standby) throws Exception {
+        for (Version version : LONG ? List.of(v1, present) : List.of(standby.version())) {
             Running status = ask(service, version, List.of(holder, standby), "status", "--watch");
             status.await(" on " + holder.name() + (service.listsStandbys() ? ".* waiting: " + standby.name() : "\\b"));
             status.kill();

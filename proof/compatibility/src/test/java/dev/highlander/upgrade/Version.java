@@ -25,6 +25,13 @@ record Version(String name, Path jar) {
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
     private static final File NOTHING = new File("/dev/null");
 
+    /** Builds the releases ahead of the tests. {@code .ci/run} runs this file as a source, so it may use only the JDK. */
+    public static void main(String[] args) throws IOException, InterruptedException {
+        for (String number : COMMITS.keySet()) {
+            released(number);
+        }
+    }
+
     /** The version that is being built; this module comes after the command in the build. */
     static Version present() {
         return new Version("new", repository().resolve(JAR));

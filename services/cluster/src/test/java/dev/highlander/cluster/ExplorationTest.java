@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ExplorationTest {
     private static final String OTHER = System.getProperty("explore");
+    /** {@code -Pdrills} explores the larger bounds. */
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Exploration.Outcome explore(Config config) {
         Exploration.Outcome outcome = Exploration.of(config, Rules.REAL);
@@ -42,7 +44,7 @@ class ExplorationTest {
     @Tag("thorough")
     void another_view_and_a_fault() {
         assumeTrue(OTHER == null, "another exploration is asked for");
-        assertAllHappens(explore(config("3,0,2,6,1,1,0,6")), Move.CHILD_ENDS, Move.LEAVES);
+        assertAllHappens(explore(config(LONG ? "3,0,2,6,1,1,0,6" : "3,0,2,5,1,1,0,6")), Move.CHILD_ENDS, Move.LEAVES);
     }
 
     @Test
@@ -50,7 +52,7 @@ class ExplorationTest {
     void two_more_views() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         assertAllHappens(
-                explore(config("3,0,2,5,2,0,0,6")),
+                explore(config(LONG ? "3,0,2,5,2,0,0,6" : "2,0,2,5,2,0,1,6")),
                 Move.CHILD_ENDS,
                 Move.FREEZES,
                 Move.THAWS,
@@ -71,7 +73,7 @@ class ExplorationTest {
     @Tag("thorough")
     void the_same_with_one_that_comes() {
         assumeTrue(OTHER == null, "another exploration is asked for");
-        assertAllHappens(explore(config("2,1,2,5,1,1,1,6")), Move.LEAVES);
+        assertAllHappens(explore(config(LONG ? "2,1,2,5,1,1,1,6" : "2,1,2,4,1,1,1,6")), Move.LEAVES);
     }
 
     /** Without this test, the exploration might see nothing. {@link SimMutantsTest} covers the other mutants. */

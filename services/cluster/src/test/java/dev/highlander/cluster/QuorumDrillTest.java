@@ -228,7 +228,8 @@ class QuorumDrillTest {
 
     @Test
     void a_holder_in_a_crash_loop_is_taken_over_while_it_comes_and_goes() throws Exception {
-        leaseSeconds = 30; // Several restarts fit into a settle, even on a busy machine.
+        // Several restarts fit into a settle, even on a busy machine. Each costs the start of a JVM.
+        leaseSeconds = FAULTS == null ? 12 : 30;
         startAll(2);
         await("three members, one of which works", this::isWhole);
         int hit = working(-1);

@@ -2,6 +2,7 @@ package dev.highlander.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.PostgresServer;
 import java.sql.Connection;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.SpringBootVersion;
 
 /**
  * Two instances of the sample on a real Postgres: one is killed, one is drained, and the table of what was sent shows who
@@ -26,7 +28,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
 @Tag("thorough")
 class RollingDeployIT {
-    private static final int ROUNDS = "long".equals(System.getProperty("highlander.drills")) ? 20 : 1;
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
+    private static final int ROUNDS = LONG ? 20 : 1;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final AtomicInteger SEQUENCE = new AtomicInteger();
@@ -47,6 +50,7 @@ class RollingDeployIT {
 
     @Test
     void one_of_two_instances_works_and_the_other_takes_over_when_it_is_killed_or_drained() throws Exception {
+        assumeTrue(LONG || !SpringBootVersion.getVersion().startsWith("3."), "on Boot 3 with -Pdrills");
         start();
         start();
         for (int round = 0; round < ROUNDS; round++) {

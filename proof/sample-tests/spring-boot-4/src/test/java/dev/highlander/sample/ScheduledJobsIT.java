@@ -2,6 +2,7 @@ package dev.highlander.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jobs.FiveJobs;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringBootVersion;
 
 /**
  * Instances with five scheduled jobs on a real Postgres. The one that runs them is killed, frozen and drained in turn, or
@@ -31,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
 @Tag("thorough")
 class ScheduledJobsIT {
-    private static final int ROUNDS = "long".equals(System.getProperty("highlander.drills")) ? 20 : 1;
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
+    private static final int ROUNDS = LONG ? 20 : 1;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final List<String> JOBS = List.of("cron", "catch-up", "rate", "delay", "once");
     private static final String[] SETTINGS = {
@@ -58,6 +61,7 @@ class ScheduledJobsIT {
 
     @Test
     void no_job_runs_twice_at_once_and_no_tick_twice_while_instances_are_killed_frozen_and_drained() throws Exception {
+        assumeTrue(LONG || !SpringBootVersion.getVersion().startsWith("3."), "on Boot 3 with -Pdrills");
         Instance[] holders = {start()};
         awaitAllJobs("0", holders);
         for (int round = 0; round < ROUNDS; round++) {

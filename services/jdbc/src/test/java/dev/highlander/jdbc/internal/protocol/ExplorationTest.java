@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ExplorationTest {
     private static final String OTHER = System.getProperty("explore");
+    /** {@code -Pdrills} explores all pairs of faults. */
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Exploration explore(Config config) {
         Exploration outcome = Exploration.of(config, TableRules::new, new Mistakes());
@@ -87,7 +89,8 @@ final class ExplorationTest {
         return Mutant.explored()
                 .map(ExploreMutantsTest::worldOf)
                 .filter(config -> config.faults() == 2 && !config.ways().contains(Way.NAMES_COME_BACK))
-                .distinct();
+                .distinct()
+                .filter(config -> LONG || config.kinds().contains(Move.CLOSES));
     }
 
     @Test

@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 
 /** The real protocol in a world of faults: never two copies, and tokens that rise. */
 final class SimulationTest {
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
+
     @Test
     void never_two_copies_and_tokens_rise() {
         run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 150));
@@ -15,7 +17,7 @@ final class SimulationTest {
     @Test
     @Tag("thorough")
     void never_two_copies_and_tokens_rise_in_many_more_worlds() {
-        run(1_000_000, 2_500);
+        run(1_000_000, LONG ? 2_500 : 300);
     }
 
     /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
 class CertificateSimulationTest {
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final long FIRST = Long.getLong("sim.first", 0);
     private static final long SEEDS = Long.getLong("cert.seeds", 200);
     private static final int MUTANT_SEEDS = 2_000;
@@ -34,8 +35,8 @@ class CertificateSimulationTest {
 
     @Test
     @Tag("thorough")
-    void nor_with_ten_times_as_many_seeds() {
-        neverTwo(FIRST + SEEDS, 9 * SEEDS);
+    void nor_with_more_seeds() {
+        neverTwo(FIRST + SEEDS, (LONG ? 9 : 2) * SEEDS);
     }
 
     private static void neverTwo(long first, long seeds) {

@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ExplorationTest {
     private static final String OTHER = System.getProperty("explore");
+    /** {@code -Pdrills} explores the larger bounds. */
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Exploration.Outcome explore(ExploreConfig config) {
         Exploration.Outcome outcome = Exploration.of(config);
@@ -68,9 +70,9 @@ class ExplorationTest {
 
     @Test
     @Tag("thorough")
-    void three_nodes_with_one_fault_over_three_terms() {
+    void three_nodes_with_one_fault() {
         assumeTrue(OTHER == null, "another exploration is asked for");
-        Exploration.Outcome outcome = explore(ExploreConfig.of(3, 2, 1, 3, Way.AFTER_A_CLEAN_RELEASE));
+        Exploration.Outcome outcome = explore(ExploreConfig.of(3, 2, 1, LONG ? 3 : 2, Way.AFTER_A_CLEAN_RELEASE));
 
         assertThat(outcome.takeoversByEvidence()).isPositive();
         assertThat(outcome.takeoversBySettle()).isPositive();
@@ -121,7 +123,7 @@ class ExplorationTest {
     @Tag("thorough")
     void a_ledger_that_is_made_where_there_was_none() {
         assumeTrue(OTHER == null, "another exploration is asked for");
-        Exploration.Outcome outcome = explore(ExploreConfig.of(2, 2, 2, 2, Way.LEDGER, Way.STRANGERS));
+        Exploration.Outcome outcome = explore(ExploreConfig.of(2, 2, LONG ? 2 : 1, 2, Way.LEDGER, Way.STRANGERS));
 
         assertThat(outcome.takeoversByEvidence()).isPositive();
         assertThat(outcome.takeoversBySettle()).isPositive();

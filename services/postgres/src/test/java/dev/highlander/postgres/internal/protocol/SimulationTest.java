@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
 class SimulationTest {
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final long FIRST = Long.getLong("sim.first", 0);
     private static final long SEEDS = Long.getLong("sim.seeds", 1_500);
 
@@ -33,8 +34,8 @@ class SimulationTest {
 
     @Test
     @Tag("thorough")
-    void nor_with_ten_times_as_many_seeds() {
-        neverTwo(FIRST + SEEDS, 9 * SEEDS);
+    void nor_with_more_seeds() {
+        neverTwo(FIRST + SEEDS, (LONG ? 9 : 2) * SEEDS);
     }
 
     private static void neverTwo(long first, long seeds) {
