@@ -90,7 +90,11 @@ public final class TickTable implements Ticks {
                 begin.setString(5, schedule);
                 begin.setLong(6, term.token());
                 begin.setObject(7, at(tick));
-                return execute(begin).getUpdateCount() == 1;
+                boolean begun = execute(begin).getUpdateCount() == 1;
+                if (!begun && isTrue(connection, "select row_security_active(?::text)", table)) {
+                    throw new SQLException("Row-level security may hide the row in " + table + ".", NOT_ALLOWED);
+                }
+                return begun;
             }
         });
     }
@@ -124,7 +128,8 @@ public final class TickTable implements Ticks {
             throw new SQLException(
                     "The application's role may not use or create the table " + NAME
                             + ". Let an administrator execute what"
-                            + " \"highlander schema --grant-to ROLE\" prints, with the same namespace and schema.",
+                            + " \"highlander schema --grant-to ROLE\" prints, with the same namespace and schema,"
+                            + " and turn off row-level security for that table.",
                     NOT_ALLOWED,
                     e);
         }
@@ -139,7 +144,7 @@ public final class TickTable implements Ticks {
             String table = schema == null ? NAME : in(schema);
             if (!exists(connection, table)) {
                 Optional<String> beside = PostgresLedger.locate(connection, namespace);
-                if (beside.isPresent() && isUsableIn(connection, beside.get())) {
+                if (beside.isPresent() && belongsIn(connection, beside.get())) {
                     table = in(beside.get());
                 } else {
                     create(connection, table);
@@ -161,23 +166,25 @@ public final class TickTable implements Ticks {
         }
     }
 
-    private static boolean exists(Connection connection, String table) throws SQLException {
+    private boolean exists(Connection connection, String table) throws SQLException {
         return isTrue(connection, "select to_regclass(?) is not null", table);
     }
 
-    private static boolean isUsableIn(Connection connection, String schema) throws SQLException {
+    /** A table with rows counts even if this role may not use it. A new one would forget which ticks have begun. */
+    private boolean belongsIn(Connection connection, String schema) throws SQLException {
         return isTrue(
                 connection,
-                "select has_schema_privilege(n.oid, 'USAGE') and has_table_privilege(c.oid, 'UPDATE') from pg_class c"
+                "select has_schema_privilege(n.oid, 'USAGE') and has_table_privilege(c.oid, 'UPDATE')"
+                        + " or pg_relation_size(c.oid) > 0 from pg_class c"
                         + " join pg_namespace n on n.oid = c.relnamespace where n.nspname = ? and c.relname = '" + NAME
                         + "'",
                 schema);
     }
 
-    private static boolean isTrue(Connection connection, String sql, String parameter) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+    private boolean isTrue(Connection connection, String sql, String parameter) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(limit + sql)) {
             statement.setString(1, parameter);
-            try (ResultSet row = statement.executeQuery()) {
+            try (ResultSet row = execute(statement).getResultSet()) {
                 return row.next() && row.getBoolean(1);
             }
         }
