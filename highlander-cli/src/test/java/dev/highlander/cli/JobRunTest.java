@@ -93,6 +93,8 @@ class JobRunTest {
             try {
                 statement.execute("revoke select on highlander_runs from " + reader);
                 assertThat(historyOf(reader)).contains("  clean    -  ");
+                assertThat(String.join("\n", started.get(started.size() - 1).err()))
+                        .contains("lacks the exit statuses", "may not read the table public.highlander_runs");
                 statement.execute("drop table highlander_runs");
                 assertThat(historyOf(reader)).contains("  clean    -  ");
             } finally {

@@ -93,7 +93,7 @@ final class KeyReader {
             link.waker().mayBeWoken(true); // Otherwise a missing answer would end the connection.
             KeyReader reader = new KeyReader(namespace);
             reader.ask(link.connection(), patience);
-            reader.terms = PostgresLedger.lastTerms(link.connection(), namespace, List.copyOf(reader.held.keySet()));
+            reader.terms = PostgresLedger.lastTerms(link.connection(), namespace, reader.unexplained());
             return reader.entries();
         });
     }
@@ -160,6 +160,15 @@ final class KeyReader {
                 }
             }
         }
+    }
+
+    /** The locks that their holders have not named. Only these need the ledger, which may be locked. */
+    private List<LockId> unexplained() {
+        Map<LockId, Integer> left = new HashMap<>(held);
+        answers.forEach((pid, presences) -> presences.stream()
+                .filter(presence -> presence.standing() != Standing.WAITING)
+                .forEach(presence -> left.remove(presence.lock(), pid)));
+        return List.copyOf(left.keySet());
     }
 
     private List<Entry> entries() {

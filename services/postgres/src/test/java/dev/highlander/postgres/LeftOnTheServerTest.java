@@ -86,7 +86,8 @@ final class LeftOnTheServerTest {
                     .map(visit -> CompletableFuture.runAsync(visit, work -> new Thread(work).start()))
                     .toList();
 
-            visits.forEach(visit -> assertThatThrownBy(visit::join).hasMessageContaining("LEDGER_LOCKED"));
+            visits.forEach(visit ->
+                    assertThatThrownBy(visit::join).hasMessageContainingAll("is locked by process", "LEDGER_LOCKED"));
             assertThat(sessions("wait_event_type = 'Lock'")).isEmpty();
         }
     }

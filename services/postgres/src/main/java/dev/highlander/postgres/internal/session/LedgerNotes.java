@@ -82,16 +82,24 @@ public final class LedgerNotes {
     }
 
     /** Returns false if there is no table and this role may not create it, or if it may not write there. */
-    public boolean keep(String id, String note) throws SQLException {
-        if (!mayWrite(SideTables.NOTES.created(connection, ledger, lockMillis))) {
+    public boolean keep(String id, String note) throws SQLException, RefusedException {
+        TableAccess access = SideTables.NOTES.created(connection, ledger, lockMillis);
+        if (!mayWrite(access)) {
             return false;
         }
-        if (note.isEmpty()) {
-            update("delete from " + table.sql() + OF_NOTE, namespace, id);
-        } else {
-            update(upsert(), namespace, id, note);
+        try {
+            if (note.isEmpty()) {
+                update("delete from " + table.sql() + OF_NOTE, namespace, id);
+            } else {
+                update(upsert(), namespace, id, note);
+            }
+            return true;
+        } catch (SQLException e) {
+            if (Problems.isLeftUndone(e)) {
+                throw access.explain(connection, e, TableAccess.WRITE);
+            }
+            throw e;
         }
-        return true;
     }
 
     /**
