@@ -10,9 +10,11 @@ import java.util.Optional;
 
 /**
  * The result of {@link Highlander#drain}, {@link Highlander#pause(String)}, or a request that ends one of them.
+ * {@link Highlander#request} tells more.
  *
  * @param nodes the nodes that obey. Nodes of earlier versions neither obey nor answer
- * @param busy the obeying nodes that had not stopped everything within a minute
+ * @param busy the nodes that may still run something: they had not stopped it within a minute, do not obey, or hold a key
+ *     and do not answer
  * @param lasting whether the lock service stores the request for nodes that start later
  */
 public record Compliance(List<String> nodes, List<String> busy, boolean lasting) {
@@ -37,7 +39,7 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
     public static Compliance begin(
             Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
             throws InterruptedException {
-        return Requester.begin(nodes, notes, kind, name, asker, answers);
+        return new Requester(nodes, notes, asker, "", answers).comply(Request.of(kind, name, true), Optional.empty());
     }
 
     /**
@@ -50,6 +52,6 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
     public static Compliance end(
             Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
             throws InterruptedException {
-        return Requester.end(nodes, notes, kind, name, asker, answers);
+        return new Requester(nodes, notes, asker, "", answers).comply(Request.of(kind, name, false), Optional.empty());
     }
 }

@@ -1,7 +1,6 @@
 package dev.highlander;
 
 import dev.highlander.internal.hint.LocationMessage;
-import dev.highlander.internal.hint.MoveMachine;
 import dev.highlander.internal.hint.Placement;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
@@ -68,8 +67,6 @@ public final class Highlander implements AutoCloseable {
     private static final Duration LONGEST = Duration.ofDays(1);
     /** The longest time that a request to other nodes may take. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** How long to wait for a node's answer. Some lock services are slow to carry messages. */
-    private static final Duration ANSWER = Duration.ofNanos(MoveMachine.ANSWER_NANOS);
 
     private final Locks locks;
     private final Settings settings;
@@ -89,6 +86,7 @@ public final class Highlander implements AutoCloseable {
         Placement placement = Placement.ANYWHERE;
         boolean closedByShutdownHook = true;
         boolean ownsLocks;
+        boolean storedRequestsOnly;
         JvmHalt halt = JvmHalt.real();
         DoubleSupplier random = () -> ThreadLocalRandom.current().nextDouble();
 
@@ -267,6 +265,18 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
+     * Makes singletons ignore all requests that the lock service has not stored. Storing a request takes a right on a table or a
+     * directory, whereas on Postgres every role that may connect can send one.
+     *
+     * <p>Step-downs and moves are never stored, so they are refused. So are all drains and pauses on Postgres without a ledger,
+     * and in a peer cluster. {@link Singleton#stepDown} still works.
+     */
+    @CheckReturnValue
+    public Highlander storedRequestsOnly() {
+        return with(changed -> changed.storedRequestsOnly = true);
+    }
+
+    /**
      * Leaves out the JVM shutdown hook, for a framework that has its own order of closing. By default, the hook closes
      * supervisors, then {@linkplain #start started} singletons, and then their locks.
      */
@@ -316,6 +326,33 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
+     * Sends an operator's request to the nodes, and waits for its effect, for about a minute at most.
+     *
+     * <pre>{@code
+     * Receipt receipt = highlander.request(Request.drain("web-1"));
+     * if (!receipt.succeeded()) {
+     *     throw new IllegalStateException(receipt.message());
+     * }
+     * }</pre>
+     *
+     * <p>Unlike {@link #drain} and {@link #pause(String)}, this refuses a name that nobody knows, and says who did not answer.
+     *
+     * @throws LocksUnavailableException if the lock service can't be asked, or if this node may not store the request there
+     * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
+     * @throws IllegalStateException if it is closed
+     */
+    public Receipt request(Request request) throws InterruptedException {
+        Objects.requireNonNull(request, "request");
+        refuseIfClosed();
+        return Requester.request(request, locks, asker());
+    }
+
+    private Compliance comply(Request request) throws InterruptedException {
+        refuseIfClosed();
+        return Requester.comply(request, locks, asker());
+    }
+
+    /**
      * Asks the holder of {@code key} to stop the child and to leave the key to others for a minute. Waits until that node
      * answers, for at most a minute. {@link Singleton#stepDown} does the same for a singleton on this node.
      *
@@ -362,28 +399,29 @@ public final class Highlander implements AutoCloseable {
      * files, or a Postgres with a ledger. Otherwise {@link Compliance#lasting} is false, and the drain ends with the
      * process.
      *
-     * @param node the name that the node was given. A node without one goes by the name of its machine
+     * @param node the name that the node was given. A node without one goes by the name of its machine. Any name is
+     *     taken; {@link #request} refuses a misspelt one
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
-     * @throws IllegalStateException if the lock service can't be reached
+     * @throws IllegalStateException if the lock service can't be reached, or if this node may not store the request there
      */
     public Compliance drain(String node) throws InterruptedException {
         Objects.requireNonNull(node, "node");
-        return Requester.begin(messages(), locks.notes(), Standstill.Kind.NODE, node, asker(), ANSWER);
+        return comply(Request.of(Standstill.Kind.NODE, node, true));
     }
 
     /** Lets a node that was {@linkplain #drain drained} claim its keys again. */
     public Compliance undrain(String node) throws InterruptedException {
         Objects.requireNonNull(node, "node");
-        return Requester.end(messages(), locks.notes(), Standstill.Kind.NODE, node, asker(), ANSWER);
+        return comply(Request.of(Standstill.Kind.NODE, node, false));
     }
 
     /**
      * Stops the singleton of {@code key} on all nodes until somebody {@linkplain #resume resumes} it. The rules of
-     * {@link #drain} apply. If the lock service keeps no notes, nodes that start later run the singleton again.
+     * {@link #drain} apply. If the lock service keeps no notes, the pause lasts while a node remembers it.
      */
     public Compliance pause(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
-        return Requester.begin(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
+        return comply(Request.pause(key).force());
     }
 
     /** Calls {@link #pause(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
@@ -394,7 +432,7 @@ public final class Highlander implements AutoCloseable {
     /** Lets nodes claim a {@linkplain #pause paused} key again. */
     public Compliance resume(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
-        return Requester.end(messages(), locks.notes(), Standstill.Kind.KEY, key.toString(), asker(), ANSWER);
+        return comply(Request.resume(key).force());
     }
 
     /** Calls {@link #resume(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
@@ -510,7 +548,7 @@ public final class Highlander implements AutoCloseable {
     public Status status() throws InterruptedException {
         refuseIfClosed();
         Visitors.firstCondition(locks); // The first node creates the tables, and a peer has to open its port.
-        return new Status(StatusReader.keys(Visitors.keyDirectory(locks)), StatusReader.standstills(locks));
+        return StatusReader.read(locks);
     }
 
     /**
@@ -580,7 +618,16 @@ public final class Highlander implements AutoCloseable {
     private OpenSingleton open(Key key, ChildSpec child, Restarts restarts, Closer closer) {
         Policy policy = policy(child, restarts);
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
-                key, child, locks, policy, runtime, threads, settings.halt, settings.address, settings.placement));
+                key,
+                child,
+                locks,
+                policy,
+                runtime,
+                threads,
+                settings.halt,
+                settings.address,
+                settings.placement,
+                settings.storedRequestsOnly));
         OpenSingleton singleton = new OpenSingleton(runner);
         OpenSingletons.add(singleton, settings.closedByShutdownHook ? closer : Closer.SOMEBODY_ELSE);
         runner.open(singleton, settings.listeners);

@@ -1,8 +1,8 @@
 package dev.highlander;
 
-import dev.highlander.internal.hint.MessageCodec;
-import dev.highlander.internal.hint.MoveMessage;
-import dev.highlander.internal.hint.Requester;
+import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +18,8 @@ import java.util.Map;
  * @param name the name of the node, or the key
  * @param asker the name of the caller that requested the standstill
  * @param since the time of the request
- * @param lasting whether the lock service stores the standstill; otherwise a node obeys it only until its process ends
+ * @param lasting whether the lock service stores the standstill; otherwise a drain ends with the drained process, and a
+ *     pause with the last node that remembers it
  */
 public record Standstill(Kind kind, String name, String asker, Instant since, boolean lasting) {
     /** The subject of a standstill: a drained node or a paused key. */
@@ -30,7 +31,9 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
     public Standstill {
         MessageCodec.check(name);
         MessageCodec.check(asker);
-        MoveMessage.checkName(kind, name);
+        if (kind == Kind.KEY) {
+            Key.parse(name).normal(); // throws if this is not a key
+        }
     }
 
     /**
@@ -41,7 +44,7 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     public static List<Standstill> ofNotes(Map<String, String> notes) {
-        return Requester.standstillsIn(notes);
+        return StatusReader.standstillsIn(notes);
     }
 
     /**
@@ -52,7 +55,7 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
     public static List<Standstill> ask(Messages nodes, Duration patience) throws InterruptedException {
-        return Requester.standstills(nodes, patience);
+        return StatusReader.standstills(nodes, patience);
     }
 
     /** Describes the standstill in a sentence without a full stop. */

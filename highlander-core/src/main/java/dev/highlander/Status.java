@@ -15,11 +15,13 @@ import java.util.Objects;
  *
  * @param keys the keys that some node holds or waits for, sorted by key
  * @param standstills the nodes that are drained and the keys that are paused
+ * @param gaps sentences that say why this status may be incomplete, such as the nodes that did not answer; usually none
  */
-public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills) {
+public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills, List<String> gaps) {
     public Status {
         keys = List.copyOf(keys);
         standstills = List.copyOf(standstills);
+        gaps = List.copyOf(gaps);
     }
 
     /** Returns the status of the default namespace. See {@link #of(LockSettings)}. */
@@ -37,6 +39,6 @@ public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills
     public static Status of(LockSettings settings) throws InterruptedException {
         Objects.requireNonNull(settings, "settings");
         LockService service = LockServices.of(Context.PLAIN).find(settings);
-        return new Status(StatusReader.keys(service.keyDirectory()), StatusReader.standstills(service));
+        return StatusReader.read(service, service.keyDirectory(), false);
     }
 }

@@ -41,13 +41,15 @@ class ArchitectureTest {
     private static final String THREAD = "dev.highlander.internal.thread";
     private static final String SINGLETON = "dev.highlander.internal.singleton";
     private static final String HINT = "dev.highlander.internal.hint";
+    private static final String SHARED = "dev.highlander.internal.shared";
     private static final String FILES = "dev.highlander.internal.files";
     private static final String CHILDREN = "dev.highlander.internal.supervisor";
     private static final String TIME = "dev.highlander.time";
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
-            + "|internal\\.hint\\.(Location|Move|Placement|Request|Standstill)Machine"
+            + "|internal\\.hint\\.((Location|Move|Placement|Request|Standstill)Machine|RollCall)"
+            + "|internal\\.shared\\.Gossip"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";
 
@@ -121,7 +123,7 @@ class ArchitectureTest {
     void core_has_these_packages_and_no_other() {
         assertThat(CORE)
                 .extracting(JavaClass::getPackageName)
-                .containsOnly(TOP, LOCK, LOCK_KIT, SUPERVISOR, THREAD, TIME, SINGLETON, HINT, FILES, CHILDREN);
+                .containsOnly(TOP, LOCK, LOCK_KIT, SUPERVISOR, THREAD, TIME, SINGLETON, HINT, SHARED, FILES, CHILDREN);
     }
 
     @Test
@@ -225,28 +227,15 @@ class ArchitectureTest {
                 HINT + ".ReportedLocation",
                 TOP + ".Handover",
                 TOP + ".Handover$Outcome",
-                TOP + ".Compliance",
                 TOP + ".Standstill",
-                HINT + ".MoveMessage",
-                HINT + ".MoveMessage$Begin",
-                HINT + ".MoveMessage$Contenders",
-                HINT + ".MoveMessage$Contends",
-                HINT + ".MoveMessage$End",
-                HINT + ".MoveMessage$Leave",
-                HINT + ".MoveMessage$Obeys",
-                HINT + ".MoveMessage$Present",
-                HINT + ".MoveMessage$Share",
-                HINT + ".MoveMessage$Standstills",
+                TOP + ".Standstill$Kind",
+                HINT + ".KnownStandstills",
+                SHARED + ".MessageCodec",
+                SHARED + ".SharedRecord",
+                SHARED + ".Stamp",
+                LOCK + ".Messages",
+                "java.time.Instant",
                 HINT + ".Placement",
-                HINT + ".PlacementMessage",
-                HINT + ".PlacementMessage$Gone",
-                HINT + ".PlacementMessage$Has",
-                HINT + ".PlacementMessage$Next",
-                HINT + ".PlacementMessage$Takes",
-                HINT + ".LocationMessage",
-                HINT + ".LocationMessage$Who",
-                HINT + ".LocationMessage$At",
-                HINT + ".LocationMessage$Gone",
                 LOCK + ".Key",
                 LOCK + ".Holder",
                 LOCK + ".Loss",
@@ -273,6 +262,7 @@ class ArchitectureTest {
             return type.isPrimitive()
                     || others.contains(name)
                     || name.matches(MACHINES)
+                    || name.matches("dev\\.highlander\\.internal\\.(hint|shared)\\.\\w+Message(\\$.*)?")
                     || (type.getPackageName().equals("java.lang") && !forbidden.contains(name))
                     || type.getPackageName().equals("java.lang.runtime")
                     || type.getPackageName().equals("java.lang.invoke")

@@ -1,25 +1,26 @@
 package dev.highlander.cli;
 
+import dev.highlander.Request;
 import picocli.CommandLine.Command;
 
 @Command(
         name = "pause",
         customSynopsis = "highlander pause KEY [--locks URL] [OPTIONS]%n",
-        header = "Has no node run a command until 'resume' permits it.",
+        header = "Stops the command of a key on all nodes, until 'resume'.",
         description = {
-            "Nodes that start later obey too, if their lock service remembers it: lock files, tables, and a Postgres with a"
-                    + " ledger do.%n",
+            "Nodes that start later obey too. Lock files, tables, and a Postgres with a ledger store the pause. Elsewhere it"
+                    + " lasts while a node remembers it.%n",
         },
         exitCodeList = {
             "0:the command runs nowhere any more",
-            "1:no node that answers has to do with the key, or one did not stop within a minute",
+            "1:the key is unknown, or the command may still run",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked",
+            "69:the lock service can't be asked, or this user may not store the request",
             "70:a bug in highlander",
         },
         footer = "  highlander pause mail-relay")
 final class PauseCommand extends StandstillCommand.OfKey {
     PauseCommand() {
-        super(true, "is paused");
+        super(Request::pause);
     }
 }

@@ -1,34 +1,43 @@
 package dev.highlander.cli;
 
-import dev.highlander.cli.place.Place;
-import dev.highlander.cli.report.StatusSource;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.cli.input.FailedException;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Node;
-import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Sends a request to the nodes, and warns of each node that does not answer. */
+/** Sends a request to the nodes, and prints the receipt. */
 abstract class RequestCommand extends PlaceCommand {
-    /** The user and host that send the request, for the logs of the nodes. */
-    static String asker() {
-        return System.getProperty("user.name") + " on " + Node.here().lastingName();
-    }
+    /** The request that the command line describes. */
+    abstract Request request();
 
-    /** The nodes that hold a key or wait for it, as far as the lock service knows them. */
-    final List<String> known(Place place, Predicate<StatusSource.Row> rows) {
-        return place.read().stream()
-                .filter(rows)
-                .flatMap(row -> Stream.concat(
-                        row.node().stream(), row.waiting().stream().flatMap(List::stream)))
-                .distinct()
-                .toList();
-    }
-
-    final void tellWhoIsSilent(List<String> known, List<String> answered) {
-        List<String> silent =
-                known.stream().filter(node -> !answered.contains(node)).toList();
-        if (!silent.isEmpty()) {
-            tell("WARN", String.join(", ", silent) + " did not answer. Nodes of earlier versions obey no request.");
+    static Key given(@Nullable Key key) {
+        if (key == null) {
+            throw FailedException.usage("There is no key. Give one, such as mail-relay.");
         }
+        return key;
+    }
+
+    @Override
+    public Integer call() {
+        Request request;
+        try {
+            request = request();
+        } catch (IllegalArgumentException e) {
+            throw FailedException.usage(e);
+        }
+        String asker = System.getProperty("user.name") + " on " + Node.here().lastingName();
+        Receipt receipt = place().request(request, asker);
+        if (receipt.succeeded()) {
+            out.println(receipt.message());
+        } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
+            tell("ERROR", receipt.message() + " Give --force if the name is right.");
+        } else {
+            tell("ERROR", receipt.message());
+        }
+        receipt.warnings().forEach(warning -> tell("WARN", warning));
+        return receipt.succeeded() ? ExitStatus.OK : ExitStatus.NOT_HELD;
     }
 }

@@ -1,15 +1,17 @@
 package dev.highlander.cli;
 
 import dev.highlander.Standstill;
+import dev.highlander.Status;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Terminal;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.StatusSource;
+import dev.highlander.cli.report.StatusSource.Look;
+import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.cli.report.StatusWatch;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Namespace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +28,8 @@ import picocli.CommandLine.Option;
                     + " answer: it is frozen, cut off or busy), or wanted (no node holds it). TOKEN is the number of the"
                     + " term. A - stands for what is not known.",
             "",
-            "Below the table are the nodes that are drained and the keys that are paused.",
+            "Below the table are the nodes that are drained and the keys that are paused. A line there also says if"
+                    + " the status is incomplete, and why.",
             "",
             "With --watch, a terminal shows the table in its place; elsewhere each change is a line, or, with --json, each"
                     + " look. An outage does not end it.%n",
@@ -70,16 +73,18 @@ final class StatusCommand extends PlaceCommand {
                     + " Give both or neither.");
         }
         Place place = place();
-        StatusSource source = ofKey(place);
+        StatusSource source = () -> look(place);
         if (watch) {
             new StatusWatch(source, where.namespace(), form(), out, err, Instant::now)
                     .run(interval == null ? INTERVAL : interval);
             return ExitStatus.OK;
         }
-        List<StatusSource.Row> rows = source.read();
-        List<Standstill> standstills = source.standstills();
-        out.println(json ? StatusText.json(where.namespace(), rows, standstills) : StatusText.table(rows, standstills));
-        if (rows.isEmpty() && !json) { // An empty table usually means a wrong key or namespace.
+        Look look = source.look();
+        List<Row> rows = look.rows();
+        out.println(json ? StatusText.json(where.namespace(), look) : StatusText.table(look));
+        if (rows.isEmpty()
+                && look.standstills().isEmpty()
+                && !json) { // An empty table usually means a wrong key or namespace.
             tell("INFO", nobody() + ". Asked: " + place);
         }
         return key != null && rows.stream().noneMatch(row -> row.node().isPresent())
@@ -87,24 +92,21 @@ final class StatusCommand extends PlaceCommand {
                 : ExitStatus.OK;
     }
 
-    private StatusSource ofKey(StatusSource all) {
-        return new StatusSource() {
-            @Override
-            public List<Row> read() {
-                return (watch ? all.glance() : all.read())
-                        .stream()
-                                .filter(row -> key == null || isAbout(key, where.namespace(), row.key()))
-                                .toList();
-            }
-
-            @Override
-            public List<Standstill> standstills() {
-                return all.standstills().stream()
-                        .filter(each -> key == null
-                                || (each.kind() == Standstill.Kind.KEY && isAbout(key, where.namespace(), each.name())))
-                        .toList();
-            }
-        };
+    /** With {@code --key}, all drains are still shown: each drained node may be a standby of that key. */
+    private Look look(Place place) {
+        Status status = place.status(watch);
+        Key only = key;
+        return new Look(
+                status.keys().stream()
+                        .filter(entry -> only == null || place.isAbout(only, entry))
+                        .map(Row::of)
+                        .toList(),
+                status.standstills().stream()
+                        .filter(each -> only == null
+                                || each.kind() == Standstill.Kind.NODE
+                                || Key.parse(each.name()).normal().equals(only.normal()))
+                        .toList(),
+                status.gaps());
     }
 
     private String nobody() {
@@ -117,17 +119,5 @@ final class StatusCommand extends PlaceCommand {
             return StatusWatch.Form.JSON;
         }
         return Terminal.isStandardOutput(environment) ? StatusWatch.Form.SCREEN : StatusWatch.Form.LINES;
-    }
-
-    /** Whether a row shows {@code wanted}. Postgres shows only a key's number if its holder does not answer. */
-    static boolean isAbout(Key wanted, Namespace namespace, String shown) {
-        return Key.parse(shown).normal().equals(wanted.normal())
-                || isNumberOf(wanted, namespace, shown)
-                || isNumberOf(wanted.normal(), namespace, shown);
-    }
-
-    private static boolean isNumberOf(Key wanted, Namespace namespace, String shown) {
-        return wanted instanceof Key.Named text
-                && shown.equals(Key.number(text.hash(namespace)).toString());
     }
 }

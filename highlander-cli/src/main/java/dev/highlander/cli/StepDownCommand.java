@@ -1,12 +1,10 @@
 package dev.highlander.cli;
 
-import dev.highlander.Handover;
-import dev.highlander.Handover.Outcome;
-import dev.highlander.internal.hint.Requester;
+import dev.highlander.Request;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Messages;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "step-down",
@@ -18,27 +16,18 @@ import picocli.CommandLine.Command;
         },
         exitCodeList = {
             "0:the node is about to stop the command",
-            "1:no node that answers holds the key",
+            "1:no node that answers holds the key, or the holder refuses",
             "64:the command line, a variable or the configuration file is wrong",
             "69:the lock service can't be asked",
             "70:a bug in highlander",
         },
         footer = "  highlander step-down mail-relay")
-final class StepDownCommand extends HandoverCommand {
-    @Override
-    Handover ask(Messages nodes, Key wanted, String asker) throws InterruptedException {
-        return Requester.stepDown(nodes, wanted, asker, PATIENCE);
-    }
+final class StepDownCommand extends RequestCommand {
+    @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
+    private @Nullable Key key;
 
     @Override
-    String done(String wanted, String node) {
-        return node + " leaves " + wanted + " to other nodes.";
-    }
-
-    @Override
-    String notDone(String wanted, Outcome why, List<String> known) {
-        return why == Outcome.LATE
-                ? "the node that holds the key " + wanted + " did not answer the request"
-                : "no node " + (known.isEmpty() ? "" : "that answers ") + "holds the key " + wanted;
+    Request request() {
+        return Request.stepDown(given(key));
     }
 }

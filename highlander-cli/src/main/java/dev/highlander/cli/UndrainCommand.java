@@ -1,24 +1,25 @@
 package dev.highlander.cli;
 
+import dev.highlander.Request;
 import picocli.CommandLine.Command;
 
 @Command(
         name = "undrain",
         customSynopsis = "highlander undrain NODE [--locks URL] [OPTIONS]%n",
-        header = "Lets a node that was drained claim its keys again.",
+        header = "Lets a drained node claim its keys again.",
         description = {
-            "What runs elsewhere stays there. 'highlander move' brings it back.%n",
+            "Commands that run elsewhere stay there. 'highlander move' brings one back.%n",
         },
         exitCodeList = {
             "0:the node claims its keys again",
-            "1:no such node answers",
+            "1:the name is unknown, or the node stays drained",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked",
+            "69:the lock service can't be asked, or this user may not store the request",
             "70:a bug in highlander",
         },
         footer = "  highlander undrain web-1")
 final class UndrainCommand extends StandstillCommand.OfNode {
     UndrainCommand() {
-        super(false, "claims its keys again");
+        super(Request::undrain);
     }
 }

@@ -57,8 +57,9 @@ final class WhereCommand extends PlaceCommand {
             throw FailedException.usage("Both --only-address and --json are given. Give one of them.");
         }
         Place place = place();
-        Optional<StatusSource.Row> holder = place.read().stream()
-                .filter(row -> row.node().isPresent() && StatusCommand.isAbout(wanted, where.namespace(), row.key()))
+        Optional<StatusSource.Row> holder = place.keys().stream()
+                .filter(entry -> entry.holder().isPresent() && place.isAbout(wanted, entry))
+                .map(StatusSource.Row::of)
                 .findFirst();
         if (holder.isEmpty()) {
             return none("no node holds the key " + PrintableText.of(wanted.toString()) + " in the namespace "

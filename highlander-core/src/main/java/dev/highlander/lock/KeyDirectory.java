@@ -19,6 +19,11 @@ public interface KeyDirectory {
         return read();
     }
 
+    /** Whether {@code listed}, the key of an {@link Entry}, stands for {@code key}. A lock service may list a key's number. */
+    default boolean isListedAs(Key key, Key listed) {
+        return key.normal().equals(listed.normal());
+    }
+
     /**
      * Asks the lock service for the names that it knows beyond those in {@link #read}. They tell a misspelt name from a
      * node that is down, and show who has not answered a request. The default knows none.

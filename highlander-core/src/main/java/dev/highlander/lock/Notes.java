@@ -30,8 +30,7 @@ public interface Notes {
     default CompletionStage<Boolean> replace(String id, String expected, String text) {
         return keep(id, text).thenApply(kept -> {
             if (!kept) {
-                throw new LocksUnavailableException(
-                        "The lock service has not stored the note. Give this program the right to write there.", null);
+                throw new UnsupportedOperationException("The lock service has no place for notes.");
             }
             return true;
         });

@@ -1,5 +1,6 @@
 package dev.highlander.cli.input;
 
+import dev.highlander.spi.SpellingSuggestion;
 import dev.highlander.spi.TextFile;
 import java.io.IOException;
 import java.io.StringReader;

@@ -1,5 +1,6 @@
 package dev.highlander.cli.input;
 
+import dev.highlander.spi.SpellingSuggestion;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

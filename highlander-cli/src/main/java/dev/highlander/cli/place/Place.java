@@ -1,14 +1,18 @@
 package dev.highlander.cli.place;
 
-import dev.highlander.Standstill;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.Status;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
-import dev.highlander.cli.report.StatusSource;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.internal.hint.Survey;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
@@ -28,7 +32,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The lock service that the options name. Each of its failures becomes a {@link FailedException} with an exit status. */
-public final class Place implements StatusSource {
+public final class Place {
     /** Peers find each other within this time, if there are any. */
     private static final Duration BRIEF = Duration.ofSeconds(1);
 
@@ -130,19 +134,26 @@ public final class Place implements StatusSource {
         });
     }
 
-    @Override
-    public List<Row> read() {
-        return rows(ask(() -> directory().read()));
+    /** Sends an operator's request, and waits for its effect. */
+    public Receipt request(Request request, String asker) {
+        Survey survey = ask(() -> Survey.of(directory()));
+        return talk((nodes, notes, patience) ->
+                new Requester(nodes, notes, asker, Node.here().name(), patience).request(request, survey));
     }
 
-    @Override
-    public List<Row> glance() {
-        return rows(ask(() -> directory().glance()));
+    /** Lists the keys that are held or wanted. */
+    public List<Entry> keys() {
+        return ask(() -> StatusReader.keys(directory(), false));
     }
 
-    @Override
-    public List<Standstill> standstills() {
-        return ask(() -> StatusReader.standstills(service));
+    /** Reads the status. {@code quickly} may show a slow holder as silent instead of waiting for it. */
+    public Status status(boolean quickly) {
+        return ask(() -> StatusReader.read(service, directory(), quickly));
+    }
+
+    /** Whether {@code entry} is about {@code key}. Postgres shows only a key's number if its holder does not answer. */
+    public boolean isAbout(Key key, Entry entry) {
+        return directory().isListedAs(key, entry.key());
     }
 
     /** Reuses one key directory, because it may cache its last reading. */
@@ -151,10 +162,6 @@ public final class Place implements StatusSource {
             directory = service.keyDirectory();
         }
         return directory;
-    }
-
-    private static List<Row> rows(List<KeyDirectory.Entry> entries) {
-        return StatusReader.withoutLookAlikes(entries).stream().map(Row::of).toList();
     }
 
     private <T> T ask(Call<T> question) {

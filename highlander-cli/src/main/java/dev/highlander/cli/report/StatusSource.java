@@ -1,6 +1,7 @@
 package dev.highlander.cli.report;
 
 import dev.highlander.Standstill;
+import dev.highlander.Status;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.KeyDirectory;
@@ -12,26 +13,15 @@ import java.util.OptionalLong;
 
 /** Reads the holders of keys, and the standstills. */
 public interface StatusSource {
-    /**
-     * All keys that a node holds or waits for.
-     *
-     * @throws FailedException if the lock service can't be asked
-     */
-    List<Row> read();
-
-    /** A quicker {@link #read}, for a caller that polls. It may show a slow holder as silent instead of waiting for it. */
-    default List<Row> glance() {
-        return read();
-    }
+    /** Throws {@link FailedException} if the lock service can't be asked. */
+    Look look();
 
     /**
-     * The nodes that are drained and the keys that are paused.
+     * A {@link Status} in the form of the output.
      *
-     * @throws FailedException if the lock service can't be asked
+     * @param gaps sentences that say why it may be incomplete
      */
-    default List<Standstill> standstills() {
-        return List.of();
-    }
+    record Look(List<Row> rows, List<Standstill> standstills, List<String> gaps) {}
 
     /**
      * A key with its holder and its standbys, in the form of the JSON output.

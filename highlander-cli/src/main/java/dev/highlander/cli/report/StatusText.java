@@ -1,6 +1,7 @@
 package dev.highlander.cli.report;
 
 import dev.highlander.Standstill;
+import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.lock.Namespace;
 import java.time.Instant;
@@ -27,10 +28,18 @@ public final class StatusText {
         return aligned(lines);
     }
 
-    /** The table, and a line for each standstill. */
-    public static String table(List<Row> rows, List<Standstill> standstills) {
-        return Stream.concat(Stream.of(table(rows)), standstills.stream().map(StatusText::sentence))
+    /** The table, and a line for each standstill and each gap. */
+    public static String table(Look look) {
+        return Stream.of(
+                        Stream.of(table(look.rows())),
+                        look.standstills().stream().map(StatusText::sentence),
+                        look.gaps().stream().map(StatusText::incomplete))
+                .flatMap(lines -> lines)
                 .collect(Collectors.joining("\n"));
+    }
+
+    static String incomplete(String gap) {
+        return "This status is incomplete. " + gap;
     }
 
     static String sentence(Standstill what) {
@@ -77,19 +86,22 @@ public final class StatusText {
         return Json.pretty(fields(namespace, rows));
     }
 
-    /** Returns the keys and the standstills as JSON. */
-    public static String json(Namespace namespace, List<Row> rows, List<Standstill> standstills) {
-        Map<String, Object> fields = fields(namespace, rows);
-        fields.put("standstills", standstills);
-        return Json.pretty(fields);
+    public static String json(Namespace namespace, Look look) {
+        return Json.pretty(fields(namespace, look));
     }
 
-    /** Returns the keys and the standstills as JSON on one line, with the time of the reading. */
-    static String jsonLine(Namespace namespace, List<Row> rows, List<Standstill> standstills, Instant at) {
-        Map<String, Object> fields = fields(namespace, rows);
-        fields.put("standstills", standstills);
+    /** Returns the JSON on one line, with the time of the reading. */
+    static String jsonLine(Namespace namespace, Look look, Instant at) {
+        Map<String, Object> fields = fields(namespace, look);
         fields.put("at", at);
         return Json.line(fields);
+    }
+
+    private static Map<String, Object> fields(Namespace namespace, Look look) {
+        Map<String, Object> fields = fields(namespace, look.rows());
+        fields.put("standstills", look.standstills());
+        fields.put("gaps", look.gaps());
+        return fields;
     }
 
     private static Map<String, Object> fields(Namespace namespace, List<Row> rows) {

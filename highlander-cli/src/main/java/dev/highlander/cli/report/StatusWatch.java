@@ -1,16 +1,17 @@
 package dev.highlander.cli.report;
 
-import dev.highlander.Standstill;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.lock.Namespace;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,7 @@ public final class StatusWatch {
     private final PrintStream err;
     private final Supplier<Instant> clock;
 
-    private Map<String, Row> last = Map.of();
-    private List<Standstill> lastStandstills = List.of();
+    private Look last = new Look(List.of(), List.of(), List.of());
     private @Nullable String trouble;
 
     public StatusWatch(
@@ -66,13 +66,12 @@ public final class StatusWatch {
     /** Reads and shows the state once. Returns false if the output is closed. */
     boolean look() {
         try {
-            show(source.read(), source.standstills());
+            show(source.look());
             trouble = null;
         } catch (FailedException e) {
             String message = String.valueOf(e.getMessage());
             if (form == Form.SCREEN) {
-                out.print(CLEAR + StatusText.table(List.copyOf(last.values()), lastStandstills) + "\n\n" + now()
-                        + "  This is how it was: " + message + "\n");
+                out.print(CLEAR + StatusText.table(last) + "\n\n" + now() + "  This is how it was: " + message + "\n");
             } else if (!message.equals(trouble)) {
                 (form == Form.JSON ? err : out).println(now() + " " + message);
             }
@@ -82,32 +81,40 @@ public final class StatusWatch {
         return !out.checkError();
     }
 
-    private void show(List<Row> rows, List<Standstill> standstills) {
-        Map<String, Row> present = new LinkedHashMap<>();
-        rows.forEach(row -> present.put(row.key(), row));
+    private void show(Look look) {
         switch (form) {
-            case SCREEN -> out.print(CLEAR + StatusText.table(rows, standstills) + "\n\n" + now() + "\n");
-            case JSON -> out.println(StatusText.jsonLine(namespace, rows, standstills, clock.get()));
-            case LINES -> {
-                if (trouble != null) {
-                    out.println(now() + " The lock service can be asked again.");
-                }
-                rows.stream()
-                        .filter(row -> !row.equals(last.get(row.key())))
-                        .forEach(row -> out.println(now() + " " + StatusText.line(row)));
-                last.keySet().stream()
-                        .filter(key -> !present.containsKey(key))
-                        .forEach(key -> out.println(now() + " " + key + " is held and wanted by nobody"));
-                standstills.stream()
-                        .filter(each -> !lastStandstills.contains(each))
-                        .forEach(each -> out.println(now() + " " + StatusText.sentence(each)));
-                lastStandstills.stream()
-                        .filter(each -> !standstills.contains(each))
-                        .forEach(each -> out.println(now() + " This is over: " + each));
-            }
+            case SCREEN -> out.print(CLEAR + StatusText.table(look) + "\n\n" + now() + "\n");
+            case JSON -> out.println(StatusText.jsonLine(namespace, look, clock.get()));
+            case LINES -> changes(look).forEach(line -> out.println(now() + " " + line));
         }
-        last = present;
-        lastStandstills = standstills;
+        last = look;
+    }
+
+    private List<String> changes(Look look) {
+        List<String> lines = new ArrayList<>();
+        if (trouble != null) {
+            lines.add("The lock service can be asked again.");
+        }
+        without(look.rows(), last.rows()).forEach(row -> lines.add(StatusText.line(row)));
+        without(keys(last), keys(look)).forEach(key -> lines.add(key + " is held and wanted by nobody"));
+        without(look.standstills(), last.standstills()).forEach(each -> lines.add(StatusText.sentence(each)));
+        String over = look.gaps().isEmpty() ? "This is over: " : "This is no longer seen: ";
+        without(last.standstills(), look.standstills()).forEach(each -> lines.add(over + each));
+        without(look.gaps(), last.gaps()).forEach(gap -> lines.add(StatusText.incomplete(gap)));
+        if (look.gaps().isEmpty() && !last.gaps().isEmpty()) {
+            lines.add("The status is complete again.");
+        }
+        return lines;
+    }
+
+    private static List<String> keys(Look look) {
+        return look.rows().stream().map(Row::key).toList();
+    }
+
+    private static <T> Set<T> without(List<T> all, List<T> others) {
+        Set<T> rest = new LinkedHashSet<>(all);
+        others.forEach(rest::remove);
+        return rest;
     }
 
     private String now() {

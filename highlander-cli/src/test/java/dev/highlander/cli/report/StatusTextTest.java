@@ -82,7 +82,9 @@ class StatusTextTest {
     void as_a_line_of_json() {
         Standstill drained = new Standstill(Kind.NODE, "web-1", "anna", Instant.parse("2026-01-02T03:04:04Z"), true);
         String line = StatusText.jsonLine(
-                Namespace.DEFAULT, List.of(HELD), List.of(drained), Instant.parse("2026-01-02T03:04:05Z"));
+                Namespace.DEFAULT,
+                new StatusSource.Look(List.of(HELD), List.of(drained), List.of()),
+                Instant.parse("2026-01-02T03:04:05Z"));
 
         assertThat(line).doesNotContain("\n");
         assertThat(JsonMapper.shared().readTree(line).get("at").asString()).isEqualTo("2026-01-02T03:04:05Z");
@@ -90,7 +92,8 @@ class StatusTextTest {
                 .isEqualTo(JsonMapper.shared().readTree("""
                         [{"kind": "node", "name": "web-1", "asker": "anna", "since": "2026-01-02T03:04:04Z", "lasting": true}]
                         """));
-        assertThat(StatusText.table(List.of(), List.of(drained)).lines())
+        assertThat(StatusText.table(new StatusSource.Look(List.of(), List.of(drained), List.of()))
+                        .lines())
                 .last()
                 .isEqualTo("The node web-1 is drained since 2026-01-02T03:04:04Z, by anna.");
     }

@@ -26,6 +26,7 @@ class StatusWatchTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private List<Row> rows = List.of();
+    private List<String> gaps = List.of();
     private String outage = "";
 
     private static Row row(String key, String node) {
@@ -45,13 +46,26 @@ class StatusWatchTest {
                     if (!outage.isEmpty()) {
                         throw new FailedException(ExitStatus.UNAVAILABLE, outage);
                     }
-                    return rows;
+                    return new StatusSource.Look(rows, List.of(), gaps);
                 },
                 Namespace.DEFAULT,
                 form,
                 new PrintStream(to, false, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 () -> Instant.parse(AT));
+    }
+
+    @Test
+    void an_incomplete_status_says_so_once_and_says_when_it_is_complete() {
+        StatusWatch watch = watch(Form.LINES, out);
+        gaps = List.of("web-2 did not answer.");
+        watch.look();
+        watch.look();
+        assertThat(written()).isEqualToIgnoringNewLines(AT + " This status is incomplete. web-2 did not answer.");
+
+        gaps = List.of();
+        watch.look();
+        assertThat(written()).isEqualToIgnoringNewLines(AT + " The status is complete again.");
     }
 
     private String written() {

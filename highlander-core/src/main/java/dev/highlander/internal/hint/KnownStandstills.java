@@ -2,61 +2,79 @@ package dev.highlander.internal.hint;
 
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.hint.StandstillMessage.Begin;
+import dev.highlander.internal.hint.StandstillMessage.Change;
+import dev.highlander.internal.hint.StandstillMessage.Subject;
+import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Node;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
-/** The standstills that this node knows of and must obey. Any thread may read them; only one thread changes them. */
-public final class KnownStandstills {
-    private final Node node;
-    private final Map<String, Standstill> known = new ConcurrentHashMap<>(); // by id
+/**
+ * The standstills that are in force at one moment.
+ *
+ * @param byId the standstills, by the names of their records
+ * @param unreadable the names of the stored records that hold no request. Such a record may be a damaged pause
+ */
+public record KnownStandstills(Map<String, Standstill> byId, Set<String> unreadable) {
+    static final KnownStandstills NONE = new KnownStandstills(Map.of(), Set.of());
 
-    KnownStandstills(Node node) {
-        this.node = node;
+    public KnownStandstills {
+        byId = Map.copyOf(byId);
+        unreadable = Set.copyOf(unreadable);
     }
 
-    /**
-     * Whether this node is called {@code name}. A node without a name of its own also goes by the name of its machine.
-     */
-    boolean isHere(String name) {
-        return name.equals(node.name()) || name.equals(node.lastingName());
-    }
-
-    /** Returns the standstill that keeps this node from having {@code key}, if there is one. */
-    public Optional<Standstill> of(Key key) {
-        if (known.isEmpty()) {
-            return Optional.empty(); // the usual case, and this is called for each key
+    /** Reads the standstills in stored records. */
+    static KnownStandstills in(Collection<SharedRecord> stored) {
+        Map<String, Standstill> byId = new HashMap<>();
+        Set<String> unreadable = new HashSet<>();
+        for (SharedRecord record : stored) {
+            Change change = Change.in(record).orElse(null);
+            if (change instanceof Begin begin) {
+                byId.put(record.name(), begin.what());
+            } else if (change == null) {
+                unreadable.add(record.name());
+            }
         }
-        return known.values().stream()
-                .filter(each -> each.kind() == Kind.NODE)
-                .findAny()
-                .or(() -> Optional.ofNullable(known.get(MoveMessage.idOf(Kind.KEY, key.toString()))));
+        return new KnownStandstills(byId, unreadable);
     }
 
-    public Collection<Standstill> all() {
-        return known.values();
+    boolean isEmpty() {
+        return byId.isEmpty() && unreadable.isEmpty();
     }
 
-    /** Adds a standstill. Returns whether it is new and concerns this node. */
-    boolean begin(Standstill what) {
-        return (what.kind() == Kind.KEY || isHere(what.name())) && known.put(MoveMessage.idOf(what), what) == null;
+    /** Returns the standstill of {@code subject}. A record that can't be read counts as one, until a request replaces it. */
+    Optional<Standstill> of(Subject subject) {
+        String id = subject.id();
+        if (unreadable.contains(id)) {
+            String asker = "a request whose note " + id + " can't be read";
+            return Optional.of(new Standstill(subject.kind(), subject.name(), asker, Instant.EPOCH, true));
+        }
+        return Optional.ofNullable(byId.get(id));
     }
 
-    /** Removes a standstill and returns it; null if it was not known. */
-    @Nullable
-    Standstill end(String id) {
-        return known.remove(id);
+    Optional<Standstill> ofKey(Key key) {
+        return of(new Subject(Kind.KEY, key.toString()));
     }
 
-    /** Replaces the lasting standstills with those that the lock service has stored. Returns the new ones. */
-    List<Standstill> recall(Collection<Standstill> remembered) {
-        List<Standstill> begun = remembered.stream().filter(this::begin).toList();
-        known.values().removeIf(each -> each.lasting() && !remembered.contains(each));
-        return begun;
+    /** Returns the drains of a node that goes by {@code names}. */
+    List<Standstill> ofNode(List<String> names) {
+        return names.stream()
+                .flatMap(name -> of(new Subject(Kind.NODE, name)).stream())
+                .toList();
+    }
+
+    /** All standstills that can be read, the oldest first. */
+    List<Standstill> all() {
+        return byId.values().stream()
+                .sorted(Comparator.comparing(Standstill::since).thenComparing(Standstill::name))
+                .toList();
     }
 }

@@ -2,6 +2,8 @@ package dev.highlander.internal.hint;
 
 import dev.highlander.State;
 import dev.highlander.lock.Key;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * or keep a key, so a wrong hint never causes a second copy. All methods return at once.
  */
 public interface LocalSingleton {
+    /** Returns those of {@code all} that claim {@code key}, or a key that looks like it. */
+    static List<LocalSingleton> withKey(List<LocalSingleton> all, Key key) {
+        Key normal = key.normal();
+        return all.stream().filter(each -> each.key().normal().equals(normal)).toList();
+    }
+
     Key key();
 
     State state();
@@ -23,6 +31,12 @@ public interface LocalSingleton {
 
     /** The relation of this node to the key; null once the singleton is closed. */
     MoveMessage.@Nullable Share share();
+
+    /** A sentence that says why this standby does not claim its key now; empty if it does. */
+    Optional<String> hindrance();
+
+    /** Whether this singleton ignores requests that the lock service has not stored. */
+    boolean obeysOnlyStored();
 
     /** The state as placement sees it. Call this on the decisions thread. */
     PlacementMachine.Stage stage();

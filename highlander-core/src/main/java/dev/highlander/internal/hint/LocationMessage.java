@@ -1,5 +1,6 @@
 package dev.highlander.internal.hint;
 
+import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import java.net.URI;
 import java.time.Instant;

@@ -3,6 +3,7 @@ package dev.highlander.internal.hint;
 import dev.highlander.Locator;
 import dev.highlander.internal.hint.LocationMachine.Action;
 import dev.highlander.internal.hint.LocationMachine.Event;
+import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;

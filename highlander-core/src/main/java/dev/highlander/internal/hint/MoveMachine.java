@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  *       holder is asked; otherwise the successor might step down too.
  *   <li>In a move, all other nodes leave the key to the target for {@link #MAKE_WAY_NANOS}, or until the target has the key. They
  *       are asked again only while the target says that it waits. So if the target or the asker dies, the others claim the key
- *       again soon.
+ *       again soon. A node that can get no key does not say that it waits.
  * </ul>
  */
-public final class MoveMachine implements RequestMachine<Handover> {
+public final class MoveMachine implements RequestMachine<MoveMessage, Handover> {
     static final long ROUND_NANOS = 1_000_000_000L;
     /** Some lock services take two seconds for a question and its answer. */
     public static final long ANSWER_NANOS = 5_000_000_000L;
@@ -58,6 +58,7 @@ public final class MoveMachine implements RequestMachine<Handover> {
     private final List<MoveMessage> said = new ArrayList<>();
     private long askAt;
     private long silentAt;
+    private boolean heardItself;
     private @Nullable String leaver;
     private @Nullable Handover result;
 
@@ -86,13 +87,16 @@ public final class MoveMachine implements RequestMachine<Handover> {
                 answers.put(answer.id(), answer);
                 heardAt.put(answer.id(), now);
             }
+            heardItself |= each.equals(new Contenders(key));
         }
         if (now >= askAt) {
             askAt = plus(now, ROUND_NANOS);
             askedInThisRound.clear();
             said.add(new Contenders(key));
         }
-        if (target == null) {
+        if (refuser().isPresent()) {
+            over(Outcome.LATE, null);
+        } else if (target == null) {
             stepDown(now);
         } else {
             move(target, now);
@@ -108,6 +112,25 @@ public final class MoveMachine implements RequestMachine<Handover> {
     @Override
     public Optional<Handover> result() {
         return Optional.ofNullable(result);
+    }
+
+    /** The latest answer of each node. */
+    List<Contends> answers() {
+        return present().toList();
+    }
+
+    /** The holder, if it ignores requests and is not the target. */
+    Optional<Contends> refuser() {
+        return present()
+                .filter(each -> each.share() == Share.HAS
+                        && each.refuses()
+                        && !each.node().equals(target))
+                .findFirst();
+    }
+
+    /** Whether any text has come back. If none has, the fault is in the asker's own connection. */
+    boolean isConnected() {
+        return heardItself || !answers.isEmpty();
     }
 
     private void stepDown(long now) {
@@ -138,7 +161,6 @@ public final class MoveMachine implements RequestMachine<Handover> {
         Optional<Contends> wanted =
                 present().filter(each -> each.node().equals(to)).min(Comparator.comparing(Contends::share));
         if (wanted.filter(each -> each.share() == Share.HAS).isPresent()) {
-            leavers.forEach(each -> said.add(new Leave(each, key, 0, asker))); // let the others claim again
             over(Outcome.DONE, to);
         } else if (wanted.filter(each -> each.share() == Share.WAITS).isPresent()) {
             String id = wanted.get().id();
@@ -167,6 +189,9 @@ public final class MoveMachine implements RequestMachine<Handover> {
     }
 
     private void over(Outcome outcome, @Nullable String node) {
+        if (target != null && (outcome != Outcome.LATE || refuser().isPresent())) {
+            leavers.forEach(each -> said.add(new Leave(each, key, 0, asker))); // let the others claim again
+        }
         result = new Handover(
                 outcome,
                 Optional.ofNullable(node),

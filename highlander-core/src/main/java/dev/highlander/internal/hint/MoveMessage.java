@@ -1,17 +1,13 @@
 package dev.highlander.internal.hint;
 
-import dev.highlander.Standstill;
-import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Messages between nodes to hand a key over, or to run nothing for now, in the format of {@link MessageCodec}. */
+/** Messages between nodes to hand a key over, in the format of {@link MessageCodec}. */
 public sealed interface MoveMessage {
     /** A node's current relation to a key. The constants are ordered from strongest to weakest. */
     enum Share {
@@ -24,8 +20,23 @@ public sealed interface MoveMessage {
     /** Asks who has the key or waits for it. */
     record Contenders(Key key) implements MoveMessage {}
 
-    /** The answer to {@link Contenders}. Requests to the sender are addressed to its {@code id}. */
-    record Contends(String id, Key key, Share share, String node) implements MoveMessage {}
+    /**
+     * The answer to {@link Contenders}. Requests to the sender are addressed to its {@code id}.
+     *
+     * @param hindrance a sentence that says why the node would not take the key now; or empty
+     * @param refuses whether the node ignores {@link Leave}
+     */
+    record Contends(String id, Key key, Share share, String node, String hindrance, boolean refuses)
+            implements MoveMessage {
+        public Contends {
+            MessageCodec.check(hindrance);
+        }
+
+        /** The answer of a node that has nothing to add. Nodes of 0.2.0 know no other. */
+        public Contends(String id, Key key, Share share, String node) {
+            this(id, key, share, node, "", false);
+        }
+    }
 
     /** Asks the contender {@code id} to leave the key to others. {@code asker} is for its log. */
     record Leave(String id, Key key, long nanos, String asker) implements MoveMessage {
@@ -39,51 +50,6 @@ public sealed interface MoveMessage {
         }
     }
 
-    /** Begins a standstill. The lock service stores the same text as a note. */
-    record Begin(Standstill what) implements MoveMessage {}
-
-    /** Ends a standstill. {@code at} distinguishes this request from others, and {@code asker} is for the logs. */
-    record End(Kind kind, String name, Instant at, String asker) implements MoveMessage {
-        public End {
-            MessageCodec.check(asker);
-            checkName(kind, name);
-        }
-
-        String id() {
-            return idOf(kind, name);
-        }
-    }
-
-    /**
-     * The answer to {@link Begin} and {@link End} from an affected node. {@code busy} is true while the node still has
-     * a child to stop.
-     */
-    record Obeys(String id, String about, boolean busy, String node) implements MoveMessage {}
-
-    /** Asks which standstills nodes obey. */
-    record Standstills() implements MoveMessage {}
-
-    /** One standstill, in answer to {@link Standstills}. */
-    record Present(Standstill what) implements MoveMessage {}
-
-    /** Returns the id of a standstill's note in the lock service. All nodes and versions compute the same id. */
-    static String idOf(Kind kind, String name) {
-        String unique =
-                kind == Kind.NODE ? "node " + name : "key " + Key.parse(name).normal();
-        return UUID.nameUUIDFromBytes(unique.getBytes(StandardCharsets.UTF_8)).toString();
-    }
-
-    static String idOf(Standstill standstill) {
-        return idOf(standstill.kind(), standstill.name());
-    }
-
-    /** Throws if {@code kind} is a key and {@code name} is not a valid key. */
-    static void checkName(Kind kind, String name) {
-        if (kind != Kind.NODE) {
-            Key.parse(name).normal();
-        }
-    }
-
     /** Packs the messages into as few texts as possible. */
     static List<String> write(List<MoveMessage> messages) {
         return MessageCodec.texts(messages.stream().map(MoveMessage::write).toList());
@@ -94,24 +60,11 @@ public sealed interface MoveMessage {
             return MessageCodec.message("contenders", contenders.key.toString());
         }
         if (message instanceof Contends contends) {
-            return MessageCodec.message(
+            String said = MessageCodec.message(
                     "contends", contends.id, contends.key.toString(), word(contends.share), contends.node);
-        }
-        if (message instanceof Begin begin) {
-            return MessageCodec.message("standstill", words(begin.what));
-        }
-        if (message instanceof End end) {
-            return MessageCodec.message(
-                    "go", word(end.kind), end.name, Long.toString(end.at.toEpochMilli()), end.asker);
-        }
-        if (message instanceof Obeys obeys) {
-            return MessageCodec.message("obeys", obeys.id, obeys.about, obeys.busy ? "busy" : "idle", obeys.node);
-        }
-        if (message instanceof Standstills) {
-            return MessageCodec.message("standstills");
-        }
-        if (message instanceof Present present) {
-            return MessageCodec.message("stands", words(present.what));
+            return contends.hindrance.isEmpty() && !contends.refuses
+                    ? said
+                    : MessageCodec.message(said, contends.refuses ? "refuses" : "obeys", contends.hindrance);
         }
         Leave leave = (Leave) message;
         return MessageCodec.message(
@@ -120,16 +73,6 @@ public sealed interface MoveMessage {
                 leave.key.toString(),
                 Long.toString(TimeUnit.NANOSECONDS.toMillis(leave.nanos)),
                 leave.asker);
-    }
-
-    private static String[] words(Standstill what) {
-        return new String[] {
-            word(what.kind()),
-            what.name(),
-            Long.toString(what.since().toEpochMilli()),
-            what.lasting() ? "lasting" : "passing",
-            what.asker()
-        };
     }
 
     /** The names of the enum constants are part of the message format, so they must not change. */
@@ -145,32 +88,21 @@ public sealed interface MoveMessage {
     private static @Nullable MoveMessage parse(String[] words) {
         return switch (words[0]) {
             case "contenders" -> new Contenders(Key.parse(words[1]));
-            case "contends" -> new Contends(words[1], Key.parse(words[2]), Share.valueOf(constant(words[3])), words[4]);
+            case "contends" ->
+                new Contends(
+                        words[1],
+                        Key.parse(words[2]),
+                        Share.valueOf(words[3].toUpperCase(Locale.ROOT)),
+                        words[4],
+                        words.length > 6 ? words[6] : "",
+                        words.length > 6 && words[5].equals("refuses"));
             case "leave" ->
                 new Leave(
                         words[1],
                         Key.parse(words[2]),
                         TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[3])),
                         words[4]);
-            case "standstill" -> new Begin(standstill(words));
-            case "go" -> new End(Kind.valueOf(constant(words[1])), words[2], instant(words[3]), words[4]);
-            case "obeys" -> new Obeys(words[1], words[2], words[3].equals("busy"), words[4]);
-            case "standstills" -> new Standstills();
-            case "stands" -> new Present(standstill(words));
             default -> null;
         };
-    }
-
-    private static Standstill standstill(String[] words) {
-        Kind kind = Kind.valueOf(constant(words[1]));
-        return new Standstill(kind, words[2], words[5], instant(words[3]), words[4].equals("lasting"));
-    }
-
-    private static String constant(String word) {
-        return word.toUpperCase(Locale.ROOT);
-    }
-
-    private static Instant instant(String millis) {
-        return Instant.ofEpochMilli(Long.parseLong(millis));
     }
 }

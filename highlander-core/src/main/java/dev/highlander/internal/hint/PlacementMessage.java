@@ -1,5 +1,6 @@
 package dev.highlander.internal.hint;
 
+import dev.highlander.internal.shared.MessageCodec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

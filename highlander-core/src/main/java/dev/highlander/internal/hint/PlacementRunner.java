@@ -2,6 +2,7 @@ package dev.highlander.internal.hint;
 
 import dev.highlander.internal.hint.PlacementMachine.Action;
 import dev.highlander.internal.hint.PlacementMachine.Part;
+import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;

@@ -2,45 +2,220 @@ package dev.highlander.internal.hint;
 
 import dev.highlander.Compliance;
 import dev.highlander.Handover;
-import dev.highlander.Highlander;
 import dev.highlander.Location;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
 import dev.highlander.Standstill;
-import dev.highlander.Standstill.Kind;
-import dev.highlander.internal.hint.MoveMessage.Begin;
-import dev.highlander.internal.hint.MoveMessage.End;
-import dev.highlander.internal.hint.MoveMessage.Present;
+import dev.highlander.internal.hint.RollCall.Answers;
+import dev.highlander.internal.hint.StandstillMessage.Begin;
+import dev.highlander.internal.hint.StandstillMessage.Change;
+import dev.highlander.internal.hint.StandstillMessage.End;
+import dev.highlander.internal.hint.StandstillMessage.Roll;
+import dev.highlander.internal.hint.StandstillMessage.Subject;
+import dev.highlander.internal.shared.RecordStore;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.Stamp;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
+import dev.highlander.spi.Visitors;
 import dev.highlander.time.Time;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.LongFunction;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
- * Asks nodes a question or sends them a request, and waits for their answers on the calling thread.
+ * Sends requests to the nodes, and waits for their answers on the calling thread. The caller need not be a node.
  *
- * <p>The caller need not be a node: the command line uses these methods, as {@link Highlander} does. The parameter {@code asker}
- * names the caller in the logs of the nodes. {@link RequestHandler} answers on each node.
+ * @param asker names the caller in the logs of the nodes
+ * @param self the caller's own name as a node. It need not answer, because it may have no singleton
+ * @param patience how long a node's answer may take
  */
-public final class Requester {
-    private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final long REMEMBERED_WITHIN_SECONDS = 20;
+public record Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience) {
+    private static final Duration LONGEST = Duration.ofMinutes(1);
 
-    private Requester() {}
+    static Requester of(Locks locks, String asker) {
+        Messages nodes = Visitors.messages(locks);
+        Duration patience = nodes.answerTime().orElse(Duration.ofNanos(MoveMachine.ANSWER_NANOS));
+        return new Requester(nodes, locks.notes(), asker, locks.node().name(), patience);
+    }
+
+    /** Sends the request of a node. */
+    public static Receipt request(Request request, Locks locks, String asker) throws InterruptedException {
+        Requester requester = of(locks, asker);
+        Visitors.firstCondition(locks);
+        return requester.request(request, survey(locks.keyDirectory()));
+    }
+
+    private static Survey survey(Optional<KeyDirectory> directory) throws InterruptedException {
+        return directory.isPresent() ? Survey.attempt(directory.get()) : Survey.NONE;
+    }
+
+    /** Like {@link #request(Request, Locks, String)}, with the result and the exception that 0.2.0 has released. */
+    public static Compliance comply(Request request, Locks locks, String asker) throws InterruptedException {
+        Requester requester = of(locks, asker);
+        Visitors.firstCondition(locks);
+        return requester.comply(request, locks.keyDirectory());
+    }
+
+    public Compliance comply(Request request, Optional<KeyDirectory> directory) throws InterruptedException {
+        try {
+            Receipt receipt = request(request, survey(directory));
+            return new Compliance(receipt.nodes(), receipt.busy(), receipt.lasting());
+        } catch (LocksUnavailableException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Sends {@code request}, and waits for its effect.
+     *
+     * @throws LocksUnavailableException if the request can't be stored, or if no node can be asked
+     */
+    public Receipt request(Request request, Survey survey) throws InterruptedException {
+        if (request.action() != Request.Action.STEP_DOWN && request.action() != Request.Action.MOVE) {
+            return change(request, survey);
+        }
+        MoveMachine machine = handOver(nodes, Key.parse(request.name()), request.target(), asker, LONGEST);
+        if (!machine.isConnected()) {
+            throw new LocksUnavailableException(StandstillVerdict.CUT_OFF, null);
+        }
+        return new MoveVerdict(request, survey, machine).receipt();
+    }
+
+    /** Asks who is there, stores the request, and then tells the nodes. The asker may die after any of these steps. */
+    private Receipt change(Request request, Survey survey) throws InterruptedException {
+        Optional<RecordStore> store = notes.map(RecordStore::new);
+        Optional<Map<String, String>> stored = store.isPresent() ? store.get().read() : Optional.empty();
+        StandstillVerdict verdict =
+                new StandstillVerdict(request, self, survey, RecordStore.recordsIn(stored.orElse(Map.of())));
+        Optional<Subject> subject = Optional.of(verdict.subject());
+        Answers before = call(subject, verdict.questionsBefore(), survey, List.of(), false);
+        if (!request.isForced() && !verdict.isKnown(before)) {
+            if (before.cutOff()) {
+                throw new LocksUnavailableException(StandstillVerdict.CUT_OFF, null);
+            }
+            return verdict.unknown(before);
+        }
+
+        Optional<SharedRecord> kept = Optional.empty();
+        if (stored.isPresent()) {
+            kept = keep(store.get(), stored.get(), change(verdict, true), before.highestVersion());
+        }
+        SharedRecord record = kept.orElseGet(() -> new SharedRecord(
+                verdict.subject().id(),
+                new Stamp(0, before.highestVersion() + 1, UUID.randomUUID().toString()),
+                StandstillMessage.write(change(verdict, false))));
+
+        List<String> messages = new ArrayList<>(List.of(record.text()));
+        messages.addAll(verdict.questionsAfter());
+        Answers after = call(subject, messages, survey, verdict.awaited(before), true);
+        boolean allHaveAnswered = verdict.silent(before, after, survey).isEmpty();
+        return verdict.receipt(
+                before, after, allHaveAnswered ? survey : Survey.attempt(survey.directory()), kept.isPresent());
+    }
+
+    private Change change(StandstillVerdict verdict, boolean lasting) {
+        Instant now = Time.system().instant();
+        Subject subject = verdict.subject();
+        return verdict.begins()
+                ? new Begin(new Standstill(subject.kind(), subject.name(), asker, now, lasting))
+                : new End(subject, now, asker);
+    }
+
+    /** Returns empty if the lock service turns out to have no place for notes. */
+    private static Optional<SharedRecord> keep(RecordStore store, Map<String, String> all, Change change, long known)
+            throws InterruptedException {
+        try {
+            store.prune(
+                    all,
+                    record -> Change.in(record).filter(End.class::isInstance).isPresent());
+            return store.write(change.subject().id(), StandstillMessage.write(change), 0, known);
+        } catch (UnsupportedOperationException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Runs a {@link RollCall}. */
+    Answers call(
+            Optional<Subject> subject,
+            List<String> preamble,
+            Survey survey,
+            Collection<String> awaited,
+            boolean waitsForStops)
+            throws InterruptedException {
+        long now = Time.system().nanos();
+        Roll roll = new Roll(UUID.randomUUID().toString(), subject);
+        RollCall call = new RollCall(
+                roll, preamble, survey.roster().connected(), awaited, waitsForStops, patience.toNanos(), now);
+        return run(nodes, call, List::of, texts -> texts);
+    }
+
+    /** Asks the holder of {@code key} to leave it to others for a minute. Returns when the holder answers, before its child has stopped. */
+    public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
+            throws InterruptedException {
+        return handOver(nodes, key, Optional.empty(), asker, patience).result().orElseThrow();
+    }
+
+    /** Asks all other nodes to leave {@code key} to the standby {@code to}, and waits until {@code to} has the key. */
+    public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
+            throws InterruptedException {
+        return handOver(nodes, key, Optional.of(to), asker, patience).result().orElseThrow();
+    }
+
+    /** Returns the machine when it has finished. */
+    private static MoveMachine handOver(Messages nodes, Key key, Optional<String> to, String asker, Duration patience)
+            throws InterruptedException {
+        long now = Time.system().nanos();
+        long end = Time.plus(now, patience.toNanos());
+        MoveMachine machine = to.isPresent()
+                ? MoveMachine.move(key.normal(), to.get(), asker, now, end)
+                : MoveMachine.stepDown(key.normal(), asker, now, end);
+        run(nodes, machine, MoveMessage::parse, MoveMessage::write);
+        return machine;
+    }
+
+    private static <M, R> R run(
+            Messages nodes,
+            RequestMachine<M, R> machine,
+            Function<String, List<M>> parse,
+            Function<List<M>, List<String>> write)
+            throws InterruptedException {
+        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        Subscription subscription = nodes.listen(heard::add);
+        try {
+            List<String> texts = new ArrayList<>();
+            while (true) {
+                heard.drainTo(texts); // or a slow asker would judge by old texts
+                List<M> news = texts.stream()
+                        .flatMap(text -> parse.apply(text).stream())
+                        .toList();
+                write.apply(machine.on(news, Time.system().nanos())).forEach(nodes::send);
+                Optional<R> result = machine.result();
+                if (result.isPresent()) {
+                    return result.get();
+                }
+                texts.clear();
+                Optional.ofNullable(heard.poll(machine.wakeAt() - Time.system().nanos(), TimeUnit.NANOSECONDS))
+                        .ifPresent(texts::add);
+            }
+        } finally {
+            subscription.close();
+        }
+    }
 
     /** Asks who has {@code key}. Returns empty if no node answers in time: the key is free, or its holder runs an earlier version. */
     public static Optional<Location> locate(Messages nodes, Key key, Duration patience) throws InterruptedException {
@@ -58,114 +233,6 @@ public final class Requester {
                 next = heard.poll(end - Time.system().nanos(), TimeUnit.NANOSECONDS);
             } while (next != null);
             return Optional.empty();
-        } finally {
-            subscription.close();
-        }
-    }
-
-    /** Asks the holder of {@code key} to leave it to others for a minute. Returns when the holder answers, before its child has stopped. */
-    public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
-            throws InterruptedException {
-        return run(nodes, now -> MoveMachine.stepDown(key.normal(), asker, now, Time.plus(now, patience.toNanos())));
-    }
-
-    /** Asks all other nodes to leave {@code key} to the standby {@code to}, and waits until {@code to} has the key. */
-    public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
-            throws InterruptedException {
-        return run(nodes, now -> MoveMachine.move(key.normal(), to, asker, now, Time.plus(now, patience.toNanos())));
-    }
-
-    /**
-     * Drains a node or pauses a key. Stores the standstill if the lock service keeps notes. Waits until every node that answers
-     * has stopped the affected children.
-     *
-     * @param answers how long an answer may take
-     * @throws IllegalStateException if the lock service is unreachable
-     */
-    public static Compliance begin(
-            Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
-            throws InterruptedException {
-        Standstill lasting = new Standstill(kind, name, asker, Time.system().instant(), true);
-        String note = MoveMessage.write(List.of(new Begin(lasting))).get(0);
-        boolean kept = keep(notes, MoveMessage.idOf(lasting), note);
-        return ask(
-                nodes,
-                new Begin(kept ? lasting : new Standstill(kind, name, asker, lasting.since(), false)),
-                answers,
-                kept);
-    }
-
-    /** Ends a standstill. The parameters are those of {@link #begin}. */
-    public static Compliance end(
-            Messages nodes, Optional<Notes> notes, Kind kind, String name, String asker, Duration answers)
-            throws InterruptedException {
-        boolean kept = keep(notes, MoveMessage.idOf(kind, name), "");
-        return ask(nodes, new End(kind, name, Time.system().instant(), asker), answers, kept);
-    }
-
-    /** Asks all nodes which standstills they obey. Always waits for all of {@code patience}, because the number of nodes is unknown. */
-    public static List<Standstill> standstills(Messages nodes, Duration patience) throws InterruptedException {
-        Set<Standstill> found = Collections.synchronizedSet(new LinkedHashSet<>());
-        Subscription subscription = nodes.listen(text -> MoveMessage.parse(text).forEach(message -> {
-            if (message instanceof Present present) {
-                found.add(present.what());
-            }
-        }));
-        try {
-            MoveMessage.write(List.of(new MoveMessage.Standstills())).forEach(nodes::send);
-            TimeUnit.NANOSECONDS.sleep(patience.toNanos());
-        } finally {
-            subscription.close();
-        }
-        return List.copyOf(found);
-    }
-
-    /** Reads the standstills in the notes of a lock service, the oldest first. */
-    public static List<Standstill> standstillsIn(Map<String, String> notes) {
-        return notes.values().stream()
-                .flatMap(note -> MoveMessage.parse(note).stream())
-                .flatMap(message -> message instanceof Begin begin ? Stream.of(begin.what()) : Stream.empty())
-                .sorted(Comparator.comparing(Standstill::since))
-                .toList();
-    }
-
-    private static Compliance ask(Messages nodes, MoveMessage request, Duration answers, boolean lasting)
-            throws InterruptedException {
-        return run(
-                nodes,
-                now -> new StandstillMachine(
-                        request, lasting, now, Time.plus(now, answers.toNanos()), Time.plus(now, LONGEST_NANOS)));
-    }
-
-    private static boolean keep(Optional<Notes> notes, String id, String text) throws InterruptedException {
-        if (notes.isEmpty()) {
-            return false;
-        }
-        try {
-            return notes.get().keep(id, text).toCompletableFuture().get(REMEMBERED_WITHIN_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException(
-                    "The lock service can't be reached, so nobody was asked. Try again later.", e);
-        }
-    }
-
-    /** Runs a machine until it has a result. {@code make} creates the machine from the current time in nanoseconds. */
-    private static <R> R run(Messages nodes, LongFunction<? extends RequestMachine<R>> make)
-            throws InterruptedException {
-        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-        Subscription subscription = nodes.listen(heard::add);
-        try {
-            RequestMachine<R> machine = make.apply(Time.system().nanos());
-            List<MoveMessage> news = List.of();
-            while (true) {
-                MoveMessage.write(machine.on(news, Time.system().nanos())).forEach(nodes::send);
-                Optional<R> result = machine.result();
-                if (result.isPresent()) {
-                    return result.get();
-                }
-                String text = heard.poll(machine.wakeAt() - Time.system().nanos(), TimeUnit.NANOSECONDS);
-                news = text == null ? List.of() : MoveMessage.parse(text);
-            }
         } finally {
             subscription.close();
         }

@@ -2,11 +2,11 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Highlander;
 import dev.highlander.NotHeldException;
-import dev.highlander.internal.hint.KnownStandstills;
 import dev.highlander.internal.hint.LocalSingleton;
 import dev.highlander.internal.hint.LocationRunner;
+import dev.highlander.internal.hint.MoveHandler;
 import dev.highlander.internal.hint.PlacementRunner;
-import dev.highlander.internal.hint.RequestHandler;
+import dev.highlander.internal.hint.StandstillRunner;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -40,7 +40,8 @@ public final class NodeRuntime {
     private final Function<String, RuntimeException> notHeld;
     private final Supplier<List<LocalSingleton>> singletons = this::local;
     private final LocationRunner locations;
-    private final RequestHandler requests;
+    private final MoveHandler moves;
+    private final StandstillRunner standstills;
     private final Set<SingletonRunner> open = new HashSet<>();
     private @Nullable Threads threads;
     private long leap;
@@ -66,7 +67,8 @@ public final class NodeRuntime {
         this.log = log;
         this.notHeld = notHeld;
         this.locations = new LocationRunner(locks, singletons);
-        this.requests = new RequestHandler(locks, singletons);
+        this.moves = new MoveHandler(locks, singletons);
+        this.standstills = new StandstillRunner(locks, singletons);
     }
 
     System.Logger log() {
@@ -81,8 +83,8 @@ public final class NodeRuntime {
         return locations;
     }
 
-    KnownStandstills standstills() {
-        return requests.standstills();
+    StandstillRunner standstills() {
+        return standstills;
     }
 
     /** Creates a runner and adds it to the open runners. Other threads see the runner only when it is fully constructed. */
@@ -112,7 +114,8 @@ public final class NodeRuntime {
         SingletonRunner runner = make.apply(shared);
         if (open.isEmpty()) {
             locations.haveSingletons(true);
-            requests.haveSingletons(true);
+            moves.haveSingletons(true);
+            standstills.begin(shared.decisions);
         }
         open.add(runner);
         return runner;
@@ -142,7 +145,8 @@ public final class NodeRuntime {
             });
             shared.events.execute(shared.events::close);
             locations.haveSingletons(false);
-            requests.haveSingletons(false);
+            moves.haveSingletons(false);
+            standstills.end();
         }
     }
 

@@ -64,6 +64,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
     private final JvmHalt halt;
     private final @Nullable URI address;
     private final Placement placement;
+    private final boolean obeysOnlyStored;
     private final PlacementRunner placements;
     private final SingletonReporter reporter;
     private final Agenda decisions;
@@ -97,7 +98,8 @@ public final class SingletonRunner implements Child, LocalSingleton {
             NodeRuntime.Threads threads,
             JvmHalt halt,
             @Nullable URI address,
-            Placement placement) {
+            Placement placement,
+            boolean obeysOnlyStored) {
         this.key = key;
         this.spec = spec;
         this.locks = locks;
@@ -106,6 +108,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         this.halt = halt;
         this.address = address;
         this.placement = placement;
+        this.obeysOnlyStored = obeysOnlyStored;
         this.placements = threads.placements();
         this.decisions = threads.decisions();
         this.executor = threads.executor();
@@ -217,7 +220,27 @@ public final class SingletonRunner implements Child, LocalSingleton {
     }
 
     Optional<Standstill> standstill() {
-        return runtime.standstills().of(key);
+        return runtime.standstills().of(key, obeysOnlyStored);
+    }
+
+    @Override
+    public boolean obeysOnlyStored() {
+        return obeysOnlyStored;
+    }
+
+    @Override
+    public Optional<String> hindrance() {
+        if (!placement.isCandidate()) {
+            return Optional.of("It is not a candidate for this key.");
+        }
+        if (makesWay()) {
+            return Optional.of("It makes way for another move. Try again in a moment.");
+        }
+        return standstill()
+                .map(what -> "It obeys this: " + what + ".")
+                .or(() -> standingAside()
+                        .map(time -> "It leaves the key to others after a step-down or a failure. Try again in "
+                                + (time.toSeconds() + 1) + " s."));
     }
 
     private Duration until(long end) {
@@ -598,7 +621,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
 
         @Override
         public void startable(Hold startable) {
-            tell(startable, new Event.Startable());
+            runtime.standstills().whenInformed(() -> tell(startable, new Event.Startable()));
         }
 
         @Override

@@ -2,19 +2,23 @@ package dev.highlander.internal.hint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.shared.GossipMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each kind of message between nodes has a recorded sample. The tests of the three types read and write these samples. */
+/** Each kind of message between nodes has a recorded sample. The tests of each type read and write these samples. */
 class PromisedTextsTest {
     @Test
     void each_kind_of_message_is_recorded() throws IOException {
         assertRecorded(LocationMessage.class, "locations.txt", LocationMessage::parse);
         assertRecorded(MoveMessage.class, "moves.txt", MoveMessage::parse);
+        assertRecorded(StandstillMessage.class, "standstills.txt", StandstillMessage::parse);
+        assertRecorded(GossipMessage.class, "gossip.txt", GossipMessage::parse);
         assertRecorded(PlacementMessage.class, "placements.txt", PlacementMessage::parse);
     }
 
@@ -26,6 +30,12 @@ class PromisedTextsTest {
                         .flatMap(line -> parser.apply(line).stream())
                         .<Class<?>>map(Object::getClass))
                 .as("Add a line to %s for each new kind, and its meaning to %sTest", file, type.getSimpleName())
-                .contains(type.getPermittedSubclasses());
+                .containsAll(kinds(type).toList());
+    }
+
+    private static Stream<Class<?>> kinds(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(PromisedTextsTest::kinds)
+                : Stream.of(type);
     }
 }

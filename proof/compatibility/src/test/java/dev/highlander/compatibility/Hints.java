@@ -3,14 +3,17 @@ package dev.highlander.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Compliance;
+import dev.highlander.Request;
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.internal.hint.Requester;
+import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -61,19 +64,20 @@ final class Hints implements AutoCloseable {
 
     /** Drains a node and pauses a key, which makes a note each. */
     void keepNotes() throws InterruptedException {
-        begin(Kind.NODE, "web-1");
-        begin(Kind.KEY, "mail relay");
+        keep(Request.drain("web-1"));
+        keep(Request.pause("mail relay"));
     }
 
-    private void begin(Kind kind, String name) throws InterruptedException {
-        Compliance done =
-                Requester.begin(locks.messages().orElseThrow(), locks.notes(), kind, name, "anna", Duration.ZERO);
+    private void keep(Request request) throws InterruptedException {
+        Compliance done = new Requester(locks.messages().orElseThrow(), locks.notes(), "anna", "", Duration.ZERO)
+                .comply(request.force(), Optional.empty());
         assertThat(done.lasting()).as("the lock service keeps notes").isTrue();
     }
 
-    /** Gives the notes of {@link #keepNotes} a fixed time. */
+    /** Gives the notes of {@link #keepNotes} a fixed time, and removes their stamps, which 0.2.0 ignores. */
     static String withFixedTime(String line) {
-        return line.replaceFirst(" \\d{13} lasting ", " " + SINCE + " lasting ");
+        return line.replaceFirst(" \\d{13} lasting ", " " + SINCE + " lasting ")
+                .replaceFirst(";stamp 0 \\d+ [-0-9a-f]{36}", "");
     }
 
     /** Asserts that {@code locks} finds the notes of {@link #keepNotes}, with their fixed time. */
@@ -82,7 +86,7 @@ final class Hints implements AutoCloseable {
         Subscription listening = locks.notes().orElseThrow().listen(notes::complete);
         try {
             Instant since = Instant.ofEpochMilli(SINCE);
-            assertThat(Requester.standstillsIn(notes.get(PATIENCE_SECONDS, TimeUnit.SECONDS)))
+            assertThat(StatusReader.standstillsIn(notes.get(PATIENCE_SECONDS, TimeUnit.SECONDS)))
                     .containsExactlyInAnyOrder(
                             new Standstill(Kind.NODE, "web-1", "anna", since, true),
                             new Standstill(Kind.KEY, "mail relay", "anna", since, true));

@@ -1,4 +1,4 @@
-package dev.highlander.cli.input;
+package dev.highlander.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.highlander.cli.input;
+package dev.highlander.spi;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,7 +20,7 @@ public final class SpellingSuggestion {
     }
 
     /** How many letters must be inserted, removed, replaced or swapped with the next one. */
-    static int distance(String from, String to) {
+    public static int distance(String from, String to) {
         int[][] least = new int[from.length() + 1][to.length() + 1];
         for (int i = 0; i <= from.length(); i++) {
             for (int j = 0; j <= to.length(); j++) {

@@ -1,4 +1,4 @@
-package dev.highlander.internal.hint;
+package dev.highlander.internal.shared;
 
 import dev.highlander.lock.Messages;
 import java.lang.System.Logger.Level;
@@ -32,7 +32,17 @@ public final class MessageCodec {
         }
     }
 
-    static String message(String first, String... words) {
+    /** Makes a sentence for people fit in a message, beside its other words. */
+    public static String fitted(String sentence) {
+        String line = sentence.replaceAll("\\p{Cc}+", " ");
+        int length = Math.min(line.length(), LONGEST_NAME);
+        while (message("", line.substring(0, length)).length() > Messages.MAX_LENGTH / 2) {
+            length /= 2;
+        }
+        return line.substring(0, length);
+    }
+
+    public static String message(String first, String... words) {
         List<String> encoded = new ArrayList<>(List.of(first));
         for (String word : words) {
             encoded.add(URLEncoder.encode(word, StandardCharsets.UTF_8));
@@ -41,7 +51,7 @@ public final class MessageCodec {
     }
 
     /** Packs the messages into as few texts as possible. */
-    static List<String> texts(List<String> messages) {
+    public static List<String> texts(List<String> messages) {
         List<String> texts = new ArrayList<>();
         StringBuilder text = new StringBuilder();
         for (String next : messages) {
@@ -70,7 +80,7 @@ public final class MessageCodec {
      * Reads the messages of a text. {@code reader} gets the words of one message, and returns null if it does not know
      * the first word. If it throws, as for too few words, the message is ignored.
      */
-    static <M> List<M> read(String text, Function<String[], @Nullable M> reader) {
+    public static <M> List<M> read(String text, Function<String[], @Nullable M> reader) {
         List<M> messages = new ArrayList<>();
         for (String each : text.split(";", -1)) {
             try {

@@ -1,0 +1,133 @@
+package dev.highlander;
+
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Node;
+import dev.highlander.supervisor.CheckReturnValue;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** An operator's request to the nodes, for {@link Highlander#request}. Immutable. */
+public final class Request {
+    /** The kinds of requests. */
+    public enum Action {
+        DRAIN,
+        UNDRAIN,
+        PAUSE,
+        RESUME,
+        STEP_DOWN,
+        MOVE
+    }
+
+    private final Action action;
+    private final String name;
+    private final @Nullable String target;
+    private final boolean forced;
+
+    private Request(Action action, String name, @Nullable String target, boolean forced) {
+        MessageCodec.check(name);
+        this.action = action;
+        this.name = name;
+        this.target = target;
+        this.forced = forced;
+    }
+
+    /** Makes the forced request that begins or ends a standstill. */
+    static Request of(Standstill.Kind kind, String name, boolean begins) {
+        if (kind == Standstill.Kind.NODE) {
+            return new Request(begins ? Action.DRAIN : Action.UNDRAIN, name, null, true);
+        }
+        return new Request(begins ? Action.PAUSE : Action.RESUME, name, null, true);
+    }
+
+    private static Request ofKey(Action action, Key key, @Nullable String target) {
+        return new Request(action, Objects.requireNonNull(key, "key").toString(), target, false);
+    }
+
+    private static String checked(String node) {
+        return Node.named(Objects.requireNonNull(node, "node")).name();
+    }
+
+    /** See {@link Highlander#drain}. */
+    public static Request drain(String node) {
+        return new Request(Action.DRAIN, checked(node), null, false);
+    }
+
+    /** See {@link Highlander#undrain}. */
+    public static Request undrain(String node) {
+        return new Request(Action.UNDRAIN, checked(node), null, false);
+    }
+
+    /** See {@link Highlander#pause(Key)}. */
+    public static Request pause(Key key) {
+        return ofKey(Action.PAUSE, key, null);
+    }
+
+    public static Request pause(String key) {
+        return pause(Key.of(key));
+    }
+
+    /** See {@link Highlander#resume(Key)}. */
+    public static Request resume(Key key) {
+        return ofKey(Action.RESUME, key, null);
+    }
+
+    public static Request resume(String key) {
+        return resume(Key.of(key));
+    }
+
+    /** See {@link Highlander#stepDown(Key)}. */
+    public static Request stepDown(Key key) {
+        return ofKey(Action.STEP_DOWN, key, null);
+    }
+
+    public static Request stepDown(String key) {
+        return stepDown(Key.of(key));
+    }
+
+    /** See {@link Highlander#move(Key, String)}. */
+    public static Request move(Key key, String node) {
+        return ofKey(Action.MOVE, key, checked(node));
+    }
+
+    public static Request move(String key, String node) {
+        return move(Key.of(key), node);
+    }
+
+    /**
+     * Returns a copy that also takes a name that nobody knows, such as a key that is not deployed yet. This changes nothing for a
+     * step-down or a move.
+     */
+    @CheckReturnValue
+    public Request force() {
+        return new Request(action, name, target, true);
+    }
+
+    public Action action() {
+        return action;
+    }
+
+    /** The node of a drain or its end; otherwise the key, as {@link Key#parse} reads it. */
+    public String name() {
+        return name;
+    }
+
+    /** The node that a move gives the key to. */
+    public Optional<String> target() {
+        return Optional.ofNullable(target);
+    }
+
+    public boolean isForced() {
+        return forced;
+    }
+
+    /** The request as the command line takes it. */
+    @Override
+    public String toString() {
+        return action.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + name
+                + (target == null ? "" : " --to " + target)
+                + (forced ? " --force" : "");
+    }
+}

@@ -1,0 +1,117 @@
+package dev.highlander.internal.hint;
+
+import dev.highlander.internal.hint.MoveMessage.Contenders;
+import dev.highlander.internal.hint.MoveMessage.Contends;
+import dev.highlander.internal.hint.MoveMessage.Leave;
+import dev.highlander.internal.hint.MoveMessage.Share;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Subscription;
+import dev.highlander.time.DurationText;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Answers a {@link MoveMachine}, and leaves a key to others on its request. No request can start a child or keep a key. */
+public final class MoveHandler {
+    /** A separate logger, so that the command line can show who sent a request. */
+    static final System.Logger LOG = System.getLogger("dev.highlander.requests");
+
+    /** Identifies this handler, because a process may have several. */
+    private final String id = UUID.randomUUID().toString();
+
+    private final Locks locks;
+    private final Supplier<List<LocalSingleton>> singletons;
+    private Subscription subscription = () -> {}; // guarded by this
+
+    /** {@code singletons} returns the singletons that are open now. */
+    public MoveHandler(Locks locks, Supplier<List<LocalSingleton>> singletons) {
+        this.locks = locks;
+        this.singletons = singletons;
+    }
+
+    /** Called when the first singleton opens, and when the last one has closed. */
+    public synchronized void haveSingletons(boolean some) {
+        subscription.close();
+        if (some) {
+            locks.messages().ifPresent(nodes -> subscription = nodes.listen(text -> hear(nodes, text)));
+        }
+    }
+
+    /** Runs on the thread of the lock service. */
+    private void hear(Messages nodes, String text) {
+        List<MoveMessage> answers = new ArrayList<>();
+        for (MoveMessage message : MoveMessage.parse(text)) {
+            if (message instanceof Contenders question) {
+                answer(question.key()).ifPresent(answers::add);
+            } else if (message instanceof Leave request && request.id().equals(id)) {
+                List<LocalSingleton> asked = of(request.key());
+                asked.forEach(each -> leave(each, request, nodes));
+                if (asked.stream().noneMatch(LocalSingleton::obeysOnlyStored)) {
+                    answers.add(new Contends(
+                            id, request.key(), Share.LEAVES, locks.node().name()));
+                }
+            }
+        }
+        MessageCodec.send(nodes, MoveMessage.write(answers));
+    }
+
+    /** If several local singletons claim the key, the strongest relation counts. */
+    private Optional<Contends> answer(Key key) {
+        return of(key).stream().flatMap(each -> answer(key, each)).min(Comparator.comparing(Contends::share));
+    }
+
+    private Stream<Contends> answer(Key key, LocalSingleton singleton) {
+        Share share = singleton.share();
+        if (share == null) {
+            return Stream.empty();
+        }
+        String hindrance = share == Share.LEAVES ? singleton.hindrance().orElse("") : "";
+        Condition condition = locks.condition();
+        if (share == Share.WAITS && condition.phase() != Condition.Phase.READY) {
+            share = Share.LEAVES; // it wants the key, but the holder would stop in vain
+            hindrance = "It can get no key now. "
+                    + condition.problem().map(Object::toString).orElse("It is still connecting.");
+        }
+        return Stream.of(new Contends(
+                id, key, share, locks.node().name(), MessageCodec.fitted(hindrance), singleton.obeysOnlyStored()));
+    }
+
+    private static void leave(LocalSingleton singleton, Leave request, Messages nodes) {
+        if (singleton.share() != Share.LEAVES && request.nanos() > 0) { // a move repeats its request; log it once
+            String line = singleton.key() + ": " + request.asker() + " asked this node to leave the key to others for "
+                    + DurationText.of(Duration.ofNanos(request.nanos()))
+                    + (singleton.obeysOnlyStored() ? "; ignored, because the request is not stored" : "");
+            singleton.report(() -> LOG.log(Level.INFO, line));
+            logSender(nodes, request.asker(), singleton);
+        }
+        if (singleton.obeysOnlyStored()) {
+            return;
+        }
+        if (request.nanos() > MoveMachine.MAKE_WAY_NANOS) {
+            singleton.stepDown(request.nanos());
+        } else {
+            singleton.makeWay(request.nanos()); // this is part of a move
+        }
+    }
+
+    /** Logs the login behind the text that is being heard. The name of the asker is only the asker's own word. */
+    static void logSender(Messages nodes, String asker, LocalSingleton any) {
+        nodes.sender()
+                .thenAccept(login -> login.ifPresent(known ->
+                        any.report(() -> LOG.log(Level.INFO, "the request of " + asker + " was sent by " + known))));
+    }
+
+    private List<LocalSingleton> of(Key key) {
+        return LocalSingleton.withKey(singletons.get(), key);
+    }
+}

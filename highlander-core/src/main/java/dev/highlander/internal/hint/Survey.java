@@ -1,0 +1,79 @@
+package dev.highlander.internal.hint;
+
+import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.hint.StandstillMessage.Subject;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.KeyDirectory.Roster;
+import dev.highlander.lock.LocksUnavailableException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The nodes and keys that a lock service knew at one moment. Askers judge the answers of the nodes by it.
+ *
+ * @param gap a sentence that says why the lock service could not be asked
+ */
+public record Survey(KeyDirectory directory, List<Entry> keys, Roster roster, Optional<String> gap) {
+    /** The survey of a lock service that lists nothing. */
+    static final Survey NONE =
+            new Survey(List::of, List.of(), new Roster(Optional.empty(), Set.of(), Set.of()), Optional.empty());
+
+    /** Throws {@link LocksUnavailableException} if the lock service can't be asked. */
+    public static Survey of(KeyDirectory directory) throws InterruptedException {
+        try {
+            return new Survey(directory, StatusReader.keys(directory, false), directory.roster(), Optional.empty());
+        } catch (UnsupportedOperationException e) {
+            return NONE;
+        }
+    }
+
+    /** Like {@link #of}, but a failure becomes the {@link #gap}. A request needs no directory to have its effect. */
+    static Survey attempt(KeyDirectory directory) throws InterruptedException {
+        try {
+            return of(directory);
+        } catch (LocksUnavailableException e) {
+            return new Survey(
+                    directory, List.of(), NONE.roster, Optional.of("The nodes can't be listed. " + e.getMessage()));
+        }
+    }
+
+    /** Also matches {@code name:pid}, because a node without a name of its own is named after its machine and its process. */
+    static boolean isCalled(String node, String name) {
+        return node.equals(name) || machineOf(node).equals(name);
+    }
+
+    static String machineOf(String node) {
+        return node.replaceFirst(":\\d+$", "");
+    }
+
+    Stream<Entry> entries(Key key) {
+        return keys.stream().filter(entry -> directory.isListedAs(key, entry.key()));
+    }
+
+    /** The nodes that hold a key which a standstill of {@code subject} forbids them. */
+    List<String> holders(Subject subject) {
+        return (subject.kind() == Kind.KEY ? entries(Key.parse(subject.name())) : keys.stream())
+                .flatMap(entry -> entry.holder().map(Holder::node).stream())
+                .filter(node -> subject.kind() == Kind.KEY || isCalled(node, subject.name()))
+                .distinct()
+                .toList();
+    }
+
+    /** The nodes that are connected, hold a key or wait for one. */
+    List<String> living() {
+        return Stream.concat(
+                        roster.connected().orElse(List.of()).stream(),
+                        keys.stream().flatMap(Survey::claimants))
+                .distinct()
+                .toList();
+    }
+
+    static Stream<String> claimants(Entry entry) {
+        return Stream.concat(entry.holder().map(Holder::node).stream(), entry.waiting().orElse(List.of()).stream());
+    }
+}
