@@ -21,7 +21,7 @@ class PausedJobTest {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         assertThat(new Cli(Map.of(), nowhere, nowhere)
-                        .run("pause", "backup", "--local", "--directory", directory.toString()))
+                        .run("pause", "backup", "--force", "--local", "--directory", directory.toString()))
                 .isZero();
 
         try (Wrapper job = Wrapper.start(

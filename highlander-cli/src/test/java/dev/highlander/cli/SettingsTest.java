@@ -77,6 +77,7 @@ class SettingsTest {
             Map.entry("address", List.of("null", "http://10.0.0.5:8080", "http://b")),
             Map.entry("to", List.of("null", "a", "b")),
             Map.entry("only-address", List.of("false", "true", "false")),
+            Map.entry("force", List.of("false", "true", "false")),
             Map.entry("http", List.of("null", "8080", "0.0.0.0:8081")),
             Map.entry("log", List.of("text", "json", "text")),
             Map.entry("verbose", List.of("[]", "1", "2")),

@@ -21,6 +21,7 @@ public final class OptionNames {
             "directory",
             "dns",
             "drivers",
+            "force",
             "grace",
             "grant-to",
             "guard-by",

@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import java.util.stream.Stream;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -72,6 +73,15 @@ final class KeyReader {
             @Override
             public List<Entry> glance() {
                 return KeyReader.read(server, namespace, Intervals.ANSWER_TIME);
+            }
+
+            /** A key is listed by its number if its holder does not answer. */
+            @Override
+            public boolean isListedAs(Key key, Key listed) {
+                return KeyDirectory.super.isListedAs(key, listed)
+                        || Stream.of(key, key.normal())
+                                .anyMatch(each -> each instanceof Key.Named text
+                                        && listed.equals(Key.number(text.hash(namespace))));
             }
 
             @Override
