@@ -176,7 +176,14 @@ final class RunCommand extends PlaceCommand {
                 locks,
                 wanted,
                 recorder.map(one -> one.around(start)).orElse(start),
-                new Run.Options(child, job, hook, recorder, new ServiceManager(environment, narrator), address),
+                new Run.Options(
+                        child,
+                        job,
+                        hook,
+                        recorder,
+                        new ServiceManager(environment, narrator),
+                        address,
+                        how.storedRequestsOnly()),
                 launch,
                 narrator);
         if (server != null) {

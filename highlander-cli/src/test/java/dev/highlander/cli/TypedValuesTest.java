@@ -101,6 +101,9 @@ class TypedValuesTest {
                 "explain --listen=%s",
                 "explain --lease=%s",
                 "explain --local=%s",
+                "drain --local %s",
+                "pause --local %s",
+                "move k --local --to=%s",
                 "explain --%s"
             })
     void control_characters_are_shown_as_escapes(String line) {

@@ -58,6 +58,7 @@ public final class OptionNames {
             "secret",
             "secret-file",
             "stop-within",
+            "stored-requests-only",
             "takeover-within",
             "to",
             "verbose",

@@ -47,6 +47,18 @@ public final class NodeOptions {
                     + " never end highlander. Default: 30s.")
     private Duration connectTimeout = Duration.ofSeconds(30);
 
+    @Option(
+            names = "--stored-requests-only",
+            order = 26,
+            description =
+                    "Obey a drain or pause only if the lock service has stored it, and refuse step-down and move. On"
+                            + " Postgres without --ledger, and with --cluster, this refuses every request.")
+    private boolean storedRequestsOnly;
+
+    public boolean storedRequestsOnly() {
+        return storedRequestsOnly;
+    }
+
     public Node node() {
         return node == null ? Node.here() : node;
     }

@@ -71,6 +71,7 @@ public final class Run {
      * @param recorder records the runs, if there is a table for them
      * @param manager tells systemd that this node is up
      * @param address the address at which other nodes can call the command; null for none
+     * @param storedRequestsOnly whether to refuse requests that the lock service has not stored
      */
     public record Options(
             ChildOptions child,
@@ -78,7 +79,8 @@ public final class Run {
             Optional<ChangeHook> hook,
             Optional<RunRecorder> recorder,
             ServiceManager manager,
-            @Nullable URI address) {}
+            @Nullable URI address,
+            boolean storedRequestsOnly) {}
 
     /**
      * @param start starts the command in a term
@@ -170,6 +172,9 @@ public final class Run {
                 .withoutShutdownHook();
         if (options.address != null) {
             highlander = highlander.address(options.address);
+        }
+        if (options.storedRequestsOnly) {
+            highlander = highlander.storedRequestsOnly();
         }
         if (metrics != null) {
             highlander = highlander.listener(metrics.listener());

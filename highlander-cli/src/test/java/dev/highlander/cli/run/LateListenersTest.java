@@ -67,7 +67,8 @@ class LateListenersTest {
                         Optional.of(hook),
                         Optional.empty(),
                         new ServiceManager(Map.of(), narrator),
-                        null),
+                        null,
+                        false),
                 launch,
                 narrator);
         StatusServer server = StatusServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
