@@ -24,9 +24,9 @@ import picocli.CommandLine.Option;
         customSynopsis = "highlander status [--locks URL] [--key KEY] [OPTIONS]%n",
         header = "Shows which node holds which key, since when, and who waits.",
         description = {
-            "STATE is running, held (the holder settles, or stops; of lock files and tables no more is known), silent (it does not"
-                    + " answer: it is frozen, cut off or busy), or wanted (no node holds it). TOKEN is the number of the"
-                    + " term. A - stands for what is not known.",
+            "STATE is running, held, silent or wanted. Held: the holder settles or stops; lock files and tables can't tell more."
+                    + " Silent: the holder has not answered within some seconds, so it is frozen, cut off or very busy."
+                    + " Wanted: no node holds the key. TOKEN is the number of the term. A - stands for an unknown value.",
             "",
             "Below the table are the nodes that are drained and the keys that are paused. A line there also says if"
                     + " the status is incomplete, and why.",

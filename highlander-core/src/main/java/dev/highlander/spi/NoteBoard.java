@@ -37,35 +37,6 @@ public final class NoteBoard implements Notes {
         this.whenHeard = whenHeard;
     }
 
-    /** Makes the board of a service that can't compare notes. */
-    public NoteBoard(BiFunction<String, String, CompletionStage<Boolean>> keeper, Runnable whenHeard) {
-        this.whenHeard = whenHeard;
-        this.store = new Store() {
-            @Override
-            public CompletionStage<Boolean> keep(String id, String text) {
-                return keeper.apply(id, text);
-            }
-
-            @Override
-            public CompletionStage<Boolean> replace(String id, String expected, String text) {
-                return NoteBoard.this.replaceBlindly(id, expected, text);
-            }
-
-            @Override
-            public CompletionStage<Optional<Map<String, String>>> load() {
-                return NoteBoard.this.loadByListening();
-            }
-        };
-    }
-
-    private CompletionStage<Boolean> replaceBlindly(String id, String expected, String text) {
-        return Notes.super.replace(id, expected, text);
-    }
-
-    private CompletionStage<Optional<Map<String, String>>> loadByListening() {
-        return Notes.super.load();
-    }
-
     @Override
     public CompletionStage<Boolean> keep(String id, String text) {
         return store.keep(UUID.fromString(id).toString(), checked(text));

@@ -1,5 +1,6 @@
 package dev.highlander.cli.place;
 
+import dev.highlander.internal.hint.KeyList;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Status;
@@ -143,7 +144,7 @@ public final class Place {
 
     /** Lists the keys that are held or wanted. */
     public List<Entry> keys() {
-        return ask(() -> StatusReader.keys(directory(), false));
+        return ask(() -> KeyList.read(directory(), false));
     }
 
     /** Reads the status. {@code quickly} may show a slow holder as silent instead of waiting for it. */

@@ -1,5 +1,6 @@
 package dev.highlander.internal.hint;
 
+import dev.highlander.internal.hint.StandstillMessage.Standstills;
 import dev.highlander.Compliance;
 import dev.highlander.Handover;
 import dev.highlander.Location;
@@ -91,7 +92,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
         }
         MoveMachine machine = handOver(nodes, Key.parse(request.name()), request.target(), asker, LONGEST);
         if (!machine.isConnected()) {
-            throw new LocksUnavailableException(StandstillVerdict.CUT_OFF, null);
+            throw new LocksUnavailableException(Sentences.CUT_OFF, null);
         }
         return new MoveVerdict(request, survey, machine).receipt();
     }
@@ -100,38 +101,41 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
     private Receipt change(Request request, Survey survey) throws InterruptedException {
         Optional<RecordStore> store = notes.map(RecordStore::new);
         Optional<Map<String, String>> stored = store.isPresent() ? store.get().read() : Optional.empty();
-        StandstillVerdict verdict =
-                new StandstillVerdict(request, self, survey, RecordStore.recordsIn(stored.orElse(Map.of())));
-        Optional<Subject> subject = Optional.of(verdict.subject());
-        Answers before = call(subject, verdict.questionsBefore(), survey, List.of(), false);
-        if (!request.isForced() && !verdict.isKnown(before)) {
-            if (before.cutOff()) {
-                throw new LocksUnavailableException(StandstillVerdict.CUT_OFF, null);
+        Subject subject = Inquiry.subjectOf(request);
+        Answers first = call(Optional.of(subject), Inquiry.questions(request, survey), survey, List.of(), false);
+        Inquiry before = new Inquiry(request, self, survey, RecordStore.recordsIn(stored.orElse(Map.of())), first);
+        if (!request.isForced() && !before.isKnown()) {
+            if (first.cutOff()) {
+                throw new LocksUnavailableException(Sentences.CUT_OFF, null);
             }
-            return verdict.unknown(before);
+            return before.refusal();
         }
 
         Optional<SharedRecord> kept = Optional.empty();
         if (stored.isPresent()) {
-            kept = keep(store.get(), stored.get(), change(verdict, true), before.highestVersion());
+            kept = keep(store.orElseThrow(), stored.get(), change(before, true), first.highestVersion());
         }
         SharedRecord record = kept.orElseGet(() -> new SharedRecord(
-                verdict.subject().id(),
-                new Stamp(0, before.highestVersion() + 1, UUID.randomUUID().toString()),
-                StandstillMessage.write(change(verdict, false))));
+                subject.id(),
+                new Stamp(0, first.highestVersion() + 1, UUID.randomUUID().toString()),
+                StandstillMessage.write(change(before, false))));
 
         List<String> messages = new ArrayList<>(List.of(record.text()));
-        messages.addAll(verdict.questionsAfter());
-        Answers after = call(subject, messages, survey, verdict.awaited(before), true);
-        boolean allHaveAnswered = verdict.silent(before, after, survey).isEmpty();
-        return verdict.receipt(
-                before, after, allHaveAnswered ? survey : Survey.attempt(survey.directory()), kept.isPresent());
+        if (request.action() == Request.Action.UNDRAIN) {
+            messages.add(StandstillMessage.write(new Standstills())); // nodes of 0.2.0 show their other drains only so
+        }
+        Answers second = call(Optional.of(subject), messages, survey, before.awaited(), true);
+        StandstillVerdict verdict = new StandstillVerdict(before, second, survey, kept.isPresent());
+        if (!verdict.silent().isEmpty()) {
+            verdict = new StandstillVerdict(before, second, Survey.attempt(survey.directory()), kept.isPresent());
+        }
+        return verdict.receipt();
     }
 
-    private Change change(StandstillVerdict verdict, boolean lasting) {
+    private Change change(Inquiry inquiry, boolean lasting) {
         Instant now = Time.system().instant();
-        Subject subject = verdict.subject();
-        return verdict.begins()
+        Subject subject = inquiry.subject();
+        return inquiry.begins()
                 ? new Begin(new Standstill(subject.kind(), subject.name(), asker, now, lasting))
                 : new End(subject, now, asker);
     }

@@ -1,5 +1,7 @@
 package dev.highlander.internal.hint;
 
+import dev.highlander.internal.hint.StandstillMessage.Here;
+import java.util.Comparator;
 import dev.highlander.spi.SpellingSuggestion;
 import java.util.Collection;
 import java.util.List;
@@ -7,7 +9,11 @@ import java.util.Optional;
 
 /** The phrases that receipts and the status have in common. */
 final class Sentences {
+    static final String CUT_OFF =
+            "This program does not hear its own messages, so no node can answer it. Check its connection to the lock service.";
+
     private static final int MOST_NAMED = 10;
+    private static final int MOST_SIMILAR = 3;
 
     private Sentences() {}
 
@@ -25,8 +31,19 @@ final class Sentences {
                         || each.equalsIgnoreCase(name)
                         || each.startsWith(name)
                         || name.startsWith(each))
+                .filter(each -> !each.isEmpty())
+                .distinct()
+                .sorted(Comparator.comparingInt((String each) -> SpellingSuggestion.distance(name, each))
+                        .thenComparing(each -> each))
+                .limit(MOST_SIMILAR)
                 .toList();
-        return near.isEmpty() ? "" : " Did you mean " + list(near).replaceFirst(", (?!.*(, | and ))", " or ") + "?";
+        return near.isEmpty() ? "" : " Did you mean " + String.join(" or ", near) + "?";
+    }
+
+    static Optional<String> trouble(Here answer) {
+        return answer.trouble().isEmpty()
+                ? Optional.empty()
+                : Optional.of(answer.node() + " can't read the stored requests. " + answer.trouble());
     }
 
     static Optional<String> silence(List<String> nodes) {

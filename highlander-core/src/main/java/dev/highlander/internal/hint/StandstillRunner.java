@@ -103,7 +103,7 @@ public final class StandstillRunner {
         if (now.isEmpty()) {
             return Optional.empty(); // the usual case, and this is called for each key
         }
-        return Stream.concat(now.ofNode(names).stream(), now.ofKey(key).stream())
+        return Stream.concat(now.ofKey(key).stream(), now.ofNode(names).stream())
                 .filter(what -> what.lasting() || !onlyStored)
                 .findFirst();
     }

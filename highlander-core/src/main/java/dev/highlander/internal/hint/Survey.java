@@ -26,7 +26,7 @@ public record Survey(KeyDirectory directory, List<Entry> keys, Roster roster, Op
     /** Throws {@link LocksUnavailableException} if the lock service can't be asked. */
     public static Survey of(KeyDirectory directory) throws InterruptedException {
         try {
-            return new Survey(directory, StatusReader.keys(directory, false), directory.roster(), Optional.empty());
+            return new Survey(directory, KeyList.read(directory, false), directory.roster(), Optional.empty());
         } catch (UnsupportedOperationException e) {
             return NONE;
         }
@@ -55,11 +55,23 @@ public record Survey(KeyDirectory directory, List<Entry> keys, Roster roster, Op
         return keys.stream().filter(entry -> directory.isListedAs(key, entry.key()));
     }
 
-    /** The nodes that hold a key which a standstill of {@code subject} forbids them. */
+    /** Whether a key that is not listed is known to be free. */
+    boolean listsKeys() {
+        return gap.isEmpty() && !directory.equals(NONE.directory);
+    }
+
+    /** The held keys that a standstill of {@code subject} takes from their holders. */
+    Stream<Entry> held(Subject subject) {
+        boolean isKey = subject.kind() == Kind.KEY;
+        return (isKey ? entries(Key.parse(subject.name())) : keys.stream())
+                .filter(entry -> entry.holder()
+                        .filter(holder -> isKey || isCalled(holder.node(), subject.name()))
+                        .isPresent());
+    }
+
     List<String> holders(Subject subject) {
-        return (subject.kind() == Kind.KEY ? entries(Key.parse(subject.name())) : keys.stream())
+        return held(subject)
                 .flatMap(entry -> entry.holder().map(Holder::node).stream())
-                .filter(node -> subject.kind() == Kind.KEY || isCalled(node, subject.name()))
                 .distinct()
                 .toList();
     }

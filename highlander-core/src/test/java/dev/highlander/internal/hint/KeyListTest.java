@@ -11,16 +11,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-class StatusReaderTest {
+class KeyListTest {
     @Test
     void a_key_with_a_blank_at_its_end_is_shown_once() {
         Entry waits = entry("job", "new", "third");
         Entry runs = entry("job ", "old", "new");
         Entry other = entry("other", "new");
 
-        assertThat(StatusReader.withoutLookAlikes(List.of(other, waits, runs)))
+        assertThat(KeyList.withoutLookAlikes(List.of(other, waits, runs)))
                 .containsExactly(entry("job ", "old", "third", "new"), other);
-        assertThat(StatusReader.withoutLookAlikes(List.of(entry("job", "new"), entry("job ", "new", "old"))))
+        assertThat(KeyList.withoutLookAlikes(List.of(entry("job", "new"), entry("job ", "new", "old"))))
                 .containsExactly(entry("job", "new", "old"));
     }
 

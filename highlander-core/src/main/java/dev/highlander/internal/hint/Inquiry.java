@@ -1,0 +1,151 @@
+package dev.highlander.internal.hint;
+
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.Request.Action;
+import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.hint.MoveMessage.Contenders;
+import dev.highlander.internal.hint.MoveMessage.Contends;
+import dev.highlander.internal.hint.MoveMessage.Share;
+import dev.highlander.internal.hint.RollCall.Answers;
+import dev.highlander.internal.hint.StandstillMessage.Change;
+import dev.highlander.internal.hint.StandstillMessage.Here;
+import dev.highlander.internal.hint.StandstillMessage.Standstills;
+import dev.highlander.internal.hint.StandstillMessage.Subject;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory.Entry;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * All that an asker has found out before it begins or ends a standstill. There is no I/O.
+ *
+ * @param self the asker's own name as a node
+ * @param stored the records in the store
+ * @param answers the answers to {@link #questions}
+ */
+record Inquiry(Request request, String self, Survey survey, List<SharedRecord> stored, Answers answers) {
+    /** The most keys of a node for which a drain looks for a standby. */
+    private static final int MOST_KEYS = 20;
+
+    static Subject subjectOf(Request request) {
+        boolean isNode = request.action() == Action.DRAIN || request.action() == Action.UNDRAIN;
+        return new Subject(isNode ? Kind.NODE : Kind.KEY, request.name());
+    }
+
+    /** The questions that go with the roll call. Nodes of 0.2.0 answer them too. */
+    static List<String> questions(Request request, Survey survey) {
+        List<Key> keys = subjectOf(request).kind() == Kind.NODE
+                ? keysToLeave(request, survey)
+                : List.of(Key.parse(request.name()));
+        List<String> questions = new ArrayList<>(List.of(StandstillMessage.write(new Standstills())));
+        questions.addAll(MoveMessage.write(
+                keys.stream().<MoveMessage>map(key -> new Contenders(key.normal())).toList()));
+        return questions;
+    }
+
+    private static List<Key> keysToLeave(Request request, Survey survey) {
+        return request.action() == Action.DRAIN
+                ? survey.held(subjectOf(request)).map(Entry::key).limit(MOST_KEYS).toList()
+                : List.of();
+    }
+
+    Subject subject() {
+        return subjectOf(request);
+    }
+
+    boolean isNode() {
+        return subject().kind() == Kind.NODE;
+    }
+
+    boolean begins() {
+        return request.action() == Action.DRAIN || request.action() == Action.PAUSE;
+    }
+
+    /** Whether a living node, a stored term or an earlier request has the name. */
+    boolean isKnown() {
+        if (!answers.concerned().isEmpty() || stood()) {
+            return true;
+        }
+        if (isNode()) {
+            return names().contains(request.name());
+        }
+        Key key = Key.parse(request.name());
+        return survey.entries(key).findAny().isPresent()
+                || names().stream().anyMatch(name -> survey.directory().isListedAs(key, Key.parse(name)));
+    }
+
+    /** All known names of the request's kind. */
+    private Set<String> names() {
+        Set<String> names = new HashSet<>();
+        Stream<Subject> requested =
+                stored.stream().flatMap(record -> Change.in(record).stream()).map(Change::subject);
+        Stream.concat(requested, answers.standstills().stream().map(Subject::of))
+                .filter(each -> each.kind() == subject().kind())
+                .forEach(each -> names.add(each.name()));
+        if (isNode()) {
+            answers.nodes().forEach(each -> names.addAll(List.of(each.node(), each.machine())));
+            Stream.concat(survey.living().stream(), survey.roster().nodes().stream())
+                    .filter(node -> !answers.names().contains(node)) // a node that answers knows its names best
+                    .forEach(node -> names.addAll(List.of(node, Survey.machineOf(node))));
+        } else {
+            survey.roster().keys().forEach(key -> names.add(key.toString()));
+            survey.keys().forEach(entry -> names.add(entry.key().toString()));
+            answers.contenders().stream().map(Contends::key).forEach(key -> names.add(key.toString()));
+        }
+        return names;
+    }
+
+    /** The receipt for a name that is not known. */
+    Receipt refusal() {
+        Set<String> names = names();
+        List<String> lasting = names.stream() // a machine stands for all its processes
+                .filter(name -> !isNode() || name.equals(Survey.machineOf(name)) || !names.contains(Survey.machineOf(name)))
+                .toList();
+        String message = (isNode() ? "No node is called " : "No node knows the key ") + request.name()
+                + ", so nothing was changed." + Sentences.similar(request.name(), lasting);
+        List<String> silent = survey.living().stream()
+                .filter(node -> !answers.names().contains(node) && !node.equals(self))
+                .toList();
+        List<String> warnings = Stream.concat(survey.gap().stream(), Sentences.silence(silent).stream())
+                .toList();
+        return new Receipt(Receipt.Outcome.UNKNOWN_NAME, message, warnings, List.of(), List.of(), silent, false);
+    }
+
+    /** The nodes whose answer to the request is worth a longer wait. */
+    List<String> awaited() {
+        Stream<String> holders = survey.holders(subject()).stream()
+                .filter(node -> begins() && !answers.names().contains(node));
+        return Stream.concat(holders, answers.concerned().stream().map(Here::node))
+                .distinct()
+                .toList();
+    }
+
+    /** Whether {@code node} has said that the request does not concern it. */
+    boolean isApart(String node) {
+        return answers.names().contains(node)
+                && answers.concerned().stream().noneMatch(each -> each.node().equals(node));
+    }
+
+    /** Whether the subject stands still already. */
+    boolean stood() {
+        String id = subject().id();
+        return KnownStandstills.in(stored).of(subject()).isPresent()
+                || answers.standstills().stream().anyMatch(what -> Subject.of(what).id().equals(id));
+    }
+
+    /** The keys of a node that is to be drained, for which no other node waits. */
+    List<String> orphans() {
+        return keysToLeave(request, survey).stream()
+                .filter(key -> answers.contenders().stream()
+                        .noneMatch(each -> each.key().equals(key.normal())
+                                && each.share() == Share.WAITS
+                                && !Survey.isCalled(each.node(), request.name())))
+                .map(Key::toString)
+                .toList();
+    }
+}

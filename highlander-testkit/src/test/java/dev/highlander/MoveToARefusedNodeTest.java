@@ -1,0 +1,41 @@
+package dev.highlander;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Messages;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.ManualTime;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A node that could get no key said that it waits for one. So a move to it stopped the healthy holder for over a minute. */
+class MoveToARefusedNodeTest {
+    private final ManualTime time = ManualTime.create();
+    private final FakeLocks fake = FakeLocks.withoutLease(time);
+
+    @Test
+    void a_node_says_that_it_waits_only_while_it_can_get_the_key() {
+        Highlander.with(fake).withoutShutdownHook().start(ChildSpec.service("relay", () -> () -> {}));
+        assertThat(answer()).contains(" waits ");
+
+        fake.condition(Condition.refused(new Condition.Problem("QUORUM_DIFFERS", "It differs.", "Change it.")));
+        assertThat(answer()).contains(" leaves ", "QUORUM_DIFFERS");
+
+        fake.condition(Condition.connecting(new Condition.Problem("FIRST_WAIT", "It waits.", "Wait.")));
+        assertThat(answer()).contains(" leaves ", "FIRST_WAIT");
+    }
+
+    private String answer() {
+        time.runUntilIdle();
+        Messages messages = fake.messages().orElseThrow();
+        List<String> heard = new ArrayList<>();
+        var subscription = messages.listen(heard::add);
+        messages.send("contenders relay");
+        time.runUntilIdle();
+        subscription.close();
+        return heard.get(heard.size() - 1);
+    }
+}
