@@ -1,12 +1,12 @@
 package dev.highlander.cli.place;
 
-import dev.highlander.internal.hint.KeyList;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Status;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.internal.hint.KeyList;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.internal.hint.Survey;

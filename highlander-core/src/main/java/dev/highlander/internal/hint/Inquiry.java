@@ -43,14 +43,18 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
                 ? keysToLeave(request, survey)
                 : List.of(Key.parse(request.name()));
         List<String> questions = new ArrayList<>(List.of(StandstillMessage.write(new Standstills())));
-        questions.addAll(MoveMessage.write(
-                keys.stream().<MoveMessage>map(key -> new Contenders(key.normal())).toList()));
+        questions.addAll(MoveMessage.write(keys.stream()
+                .<MoveMessage>map(key -> new Contenders(key.normal()))
+                .toList()));
         return questions;
     }
 
     private static List<Key> keysToLeave(Request request, Survey survey) {
         return request.action() == Action.DRAIN
-                ? survey.held(subjectOf(request)).map(Entry::key).limit(MOST_KEYS).toList()
+                ? survey.held(subjectOf(request))
+                        .map(Entry::key)
+                        .limit(MOST_KEYS)
+                        .toList()
                 : List.of();
     }
 
@@ -104,7 +108,8 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
     Receipt refusal() {
         Set<String> names = names();
         List<String> lasting = names.stream() // a machine stands for all its processes
-                .filter(name -> !isNode() || name.equals(Survey.machineOf(name)) || !names.contains(Survey.machineOf(name)))
+                .filter(name ->
+                        !isNode() || name.equals(Survey.machineOf(name)) || !names.contains(Survey.machineOf(name)))
                 .toList();
         String message = (isNode() ? "No node is called " : "No node knows the key ") + request.name()
                 + ", so nothing was changed." + Sentences.similar(request.name(), lasting);
@@ -135,7 +140,8 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
     boolean stood() {
         String id = subject().id();
         return KnownStandstills.in(stored).of(subject()).isPresent()
-                || answers.standstills().stream().anyMatch(what -> Subject.of(what).id().equals(id));
+                || answers.standstills().stream()
+                        .anyMatch(what -> Subject.of(what).id().equals(id));
     }
 
     /** The keys of a node that is to be drained, for which no other node waits. */

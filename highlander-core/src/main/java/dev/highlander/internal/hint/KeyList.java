@@ -1,31 +1,16 @@
 package dev.highlander.internal.hint;
 
-import dev.highlander.Standstill;
-import dev.highlander.Status;
-import dev.highlander.internal.hint.RollCall.Answers;
-import dev.highlander.internal.hint.StandstillMessage.Begin;
-import dev.highlander.internal.hint.StandstillMessage.Standstills;
-import dev.highlander.internal.hint.StandstillMessage.Subject;
-import dev.highlander.internal.shared.RecordStore;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
-import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
-import dev.highlander.lock.Messages;
-import dev.highlander.lock.Node;
-import dev.highlander.spi.LockService;
-import dev.highlander.spi.Visitors;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 

@@ -1,6 +1,5 @@
 package dev.highlander.internal.hint;
 
-import dev.highlander.internal.hint.StandstillMessage.Standstills;
 import dev.highlander.Compliance;
 import dev.highlander.Handover;
 import dev.highlander.Location;
@@ -12,6 +11,7 @@ import dev.highlander.internal.hint.StandstillMessage.Begin;
 import dev.highlander.internal.hint.StandstillMessage.Change;
 import dev.highlander.internal.hint.StandstillMessage.End;
 import dev.highlander.internal.hint.StandstillMessage.Roll;
+import dev.highlander.internal.hint.StandstillMessage.Standstills;
 import dev.highlander.internal.hint.StandstillMessage.Subject;
 import dev.highlander.internal.shared.RecordStore;
 import dev.highlander.internal.shared.SharedRecord;

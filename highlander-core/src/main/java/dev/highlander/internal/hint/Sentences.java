@@ -1,9 +1,9 @@
 package dev.highlander.internal.hint;
 
 import dev.highlander.internal.hint.StandstillMessage.Here;
-import java.util.Comparator;
 import dev.highlander.spi.SpellingSuggestion;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 

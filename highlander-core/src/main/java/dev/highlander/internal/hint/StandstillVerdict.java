@@ -37,7 +37,8 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
         Optional<String> other = otherDrain();
         if (other.isPresent()) {
             return receipt(
-                    Outcome.NOT_DONE, name() + " stays drained, under the name " + other.get() + ". Undrain that name.");
+                    Outcome.NOT_DONE,
+                    name() + " stays drained, under the name " + other.get() + ". Undrain that name.");
         }
         if (!stopping().isEmpty()) {
             return receipt(
@@ -45,10 +46,13 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
         }
         if (!unsure().isEmpty()) {
             return receipt(
-                    Outcome.LATE, Sentences.list(unsure()) + " did not answer, and may still run something." + stored());
+                    Outcome.LATE,
+                    Sentences.list(unsure()) + " did not answer, and may still run something." + stored());
         }
         // Any node passes on a pause or an end. A drain that is not stored needs the named node itself.
-        if (!lasting && obeying().isEmpty() && (is(Action.DRAIN) || answers.nodes().isEmpty())) {
+        if (!lasting
+                && obeying().isEmpty()
+                && (is(Action.DRAIN) || answers.nodes().isEmpty())) {
             return receipt(Outcome.NOT_DONE, nobody() + ", and the lock service stores no requests.");
         }
         String begun = before.isNode() ? " is drained." : " is paused.";
@@ -83,7 +87,9 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
                 .filter(node -> (holders.contains(node) || !node.equals(before.self())) && !before.isApart(node));
         Predicate<String> mayBeThere = now.roster().connected().isPresent()
                 ? now.living()::contains
-                : node -> !now.listsKeys() || holders.contains(node) || !answers.vanished().contains(node);
+                : node -> !now.listsKeys()
+                        || holders.contains(node)
+                        || !answers.vanished().contains(node);
         // Several processes may have one name. One of them may have answered, while another holds a key in silence.
         Predicate<String> hasAnswered = node ->
                 answers.names().contains(node) && !(answers.vanished().contains(node) && holders.contains(node));
@@ -101,8 +107,11 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
     private List<String> obeying() {
         List<String> silent = silent();
         Stream<String> gone = expected()
-                .filter(node -> !answers.cutOff() && !silent.contains(node) && !answers.names().contains(node));
-        Stream<Here> willing = answers.concerned().stream().filter(each -> !defiant().contains(each));
+                .filter(node -> !answers.cutOff()
+                        && !silent.contains(node)
+                        && !answers.names().contains(node));
+        Stream<Here> willing =
+                answers.concerned().stream().filter(each -> !defiant().contains(each));
         return Stream.concat(willing.map(Here::node), gone).distinct().toList();
     }
 
@@ -121,7 +130,8 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
 
     /** The silent nodes that may run a child now, or that will never learn of their drain. */
     private List<String> unsure() {
-        List<String> mayRun = now.listsKeys() ? now.holders(before.subject()) : expected().toList();
+        List<String> mayRun =
+                now.listsKeys() ? now.holders(before.subject()) : expected().toList();
         return silent().stream()
                 .filter(node -> before.begins() && (mayRun.contains(node) || (before.isNode() && !lasting)))
                 .toList();
@@ -136,10 +146,12 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
                             KnownStandstills.in(before.stored()).all().stream(), answers.standstills().stream())
                     .filter(what -> what.kind() == Kind.NODE)
                     .map(Standstill::name)
-                    .filter(drained -> Survey.isCalled(name(), drained) || names(concerned).contains(drained));
+                    .filter(drained ->
+                            Survey.isCalled(name(), drained) || names(concerned).contains(drained));
             drains = Stream.concat(drains, likely);
         }
-        return drains.filter(drained -> is(Action.UNDRAIN) && !drained.equals(name())).findFirst();
+        return drains.filter(drained -> is(Action.UNDRAIN) && !drained.equals(name()))
+                .findFirst();
     }
 
     private List<String> remarksOnBeginning() {
@@ -154,7 +166,10 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
                             : "The pause ends when all nodes are down at the same time."));
         }
         answers.concerned().stream()
-                .filter(each -> is(Action.DRAIN) && lasting && !RollCall.isOld(each) && !each.machine().equals(name()))
+                .filter(each -> is(Action.DRAIN)
+                        && lasting
+                        && !RollCall.isOld(each)
+                        && !each.machine().equals(name()))
                 .findFirst()
                 .ifPresent(each -> remarks.add(name() + " is the name of one process. Drain " + each.machine()
                         + " if the drain has to outlast a restart."));
@@ -171,7 +186,9 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
             remarks.add(name() + (before.isNode() ? " was not drained." : " was not paused."));
         }
         List<Here> concerned = answers.concerned();
-        if (is(Action.RESUME) && !concerned.isEmpty() && concerned.stream().noneMatch(each -> each.drains().isEmpty())) {
+        if (is(Action.RESUME)
+                && !concerned.isEmpty()
+                && concerned.stream().noneMatch(each -> each.drains().isEmpty())) {
             remarks.add("All nodes of " + name() + " that answer are drained, so it does not run yet.");
         }
         return remarks;

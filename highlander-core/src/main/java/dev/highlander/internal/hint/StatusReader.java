@@ -7,8 +7,6 @@ import dev.highlander.internal.hint.StandstillMessage.Begin;
 import dev.highlander.internal.hint.StandstillMessage.Standstills;
 import dev.highlander.internal.hint.StandstillMessage.Subject;
 import dev.highlander.internal.shared.RecordStore;
-import dev.highlander.lock.Holder;
-import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.Locks;
@@ -21,8 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,8 +72,9 @@ public final class StatusReader {
             KnownStandstills known = KnownStandstills.in(RecordStore.recordsIn(notes.orElse(Map.of())));
             standstills.putAll(known.byId());
             if (!known.unreadable().isEmpty()) {
-                gaps.add("These notes can't be read: " + Sentences.list(known.unreadable())
-                        + ". The key or node of such a note stands still, and the nodes log its name. Resume or undrain it.");
+                gaps.add(
+                        "These notes can't be read: " + Sentences.list(known.unreadable())
+                                + ". The key or node of such a note stands still, and the nodes log its name. Resume or undrain it.");
             }
             return notes.isPresent();
         } catch (LocksUnavailableException e) {
@@ -105,7 +102,8 @@ public final class StatusReader {
             throw new LocksUnavailableException(Sentences.CUT_OFF, null);
         }
         List<String> silent = survey.living().stream()
-                .filter(node -> !node.equals(requester.self()) && !answers.names().contains(node))
+                .filter(node ->
+                        !node.equals(requester.self()) && !answers.names().contains(node))
                 .toList();
         Sentences.silence(silent).ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
         answers.nodes().forEach(each -> Sentences.trouble(each).ifPresent(gaps::add));

@@ -49,7 +49,8 @@ class RollCallTest {
 
     @Test
     void it_ends_soon_after_all_connected_nodes_have_answered() {
-        Answers answers = call(List.of("a", "b"), List.of(), at -> List.of(here("a", Stand.STILL), here("b", Stand.APART)));
+        Answers answers =
+                call(List.of("a", "b"), List.of(), at -> List.of(here("a", Stand.STILL), here("b", Stand.APART)));
 
         assertThat(answers.names()).containsExactly("a", "b");
         assertThat(now).isLessThan(SECOND / 2);
@@ -64,7 +65,8 @@ class RollCallTest {
 
     @Test
     void a_holder_gets_longer_to_answer() {
-        Answers answers = call(List.of("a"), List.of("a"), at -> at < 4 * SECOND ? List.of() : List.of(here("a", Stand.STILL)));
+        Answers answers =
+                call(List.of("a"), List.of("a"), at -> at < 4 * SECOND ? List.of() : List.of(here("a", Stand.STILL)));
 
         assertThat(answers.names()).containsExactly("a");
     }
@@ -73,12 +75,14 @@ class RollCallTest {
     void the_answers_to_another_call_do_not_count() {
         Here earlier = new Here("earlier", "id", "a", "a", 0, Stand.STILL, "", List.of());
 
-        assertThat(call(List.of("a"), List.of(), at -> List.of(earlier)).nodes()).isEmpty();
+        assertThat(call(List.of("a"), List.of(), at -> List.of(earlier)).nodes())
+                .isEmpty();
     }
 
     @Test
     void it_waits_while_a_node_stops_its_child_but_for_a_minute_at_most() {
-        Answers stopped = call(List.of("a"), List.of(), at -> List.of(new Obeys("id", WEB.id(), at < 20 * SECOND, "a")));
+        Answers stopped =
+                call(List.of("a"), List.of(), at -> List.of(new Obeys("id", WEB.id(), at < 20 * SECOND, "a")));
         assertThat(stopped.nodes()).extracting(Here::stand).containsExactly(Stand.STILL);
 
         long began = now;

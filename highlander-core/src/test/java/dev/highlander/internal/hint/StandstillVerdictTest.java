@@ -65,7 +65,8 @@ class StandstillVerdictTest {
         for (String key : List.of("relay", "relay ", "backup")) {
             assertThat(inquiry(Request.pause(key)).isKnown()).as(key).isTrue();
         }
-        for (Request request : List.of(Request.drain("WEB-1"), Request.undrain("web-1:4"), Request.drain("relay"), Request.pause("gone"))) {
+        for (Request request : List.of(
+                Request.drain("WEB-1"), Request.undrain("web-1:4"), Request.drain("relay"), Request.pause("gone"))) {
             assertThat(inquiry(request).isKnown()).as("%s", request).isFalse();
         }
         assertThat(inquiry(Request.drain("web1")).refusal().message()).endsWith("Did you mean web-1?");
@@ -82,7 +83,8 @@ class StandstillVerdictTest {
     void a_drain_that_is_obeyed_has_no_warning_unless_the_node_was_the_last() {
         Answers obeyed = answers(here(WEB, Stand.STILL), here("web-2", Stand.APART));
         assertThat(new StandstillVerdict(drain(), obeyed, BOTH, true).receipt())
-                .isEqualTo(new Receipt(Outcome.DONE, "web-1 is drained.", List.of(), List.of(WEB), List.of(), List.of(), true));
+                .isEqualTo(new Receipt(
+                        Outcome.DONE, "web-1 is drained.", List.of(), List.of(WEB), List.of(), List.of(), true));
 
         contenders = List.of(new Contends("2", RELAY, Share.LEAVES, "web-2"));
         assertThat(new StandstillVerdict(drain(), obeyed, BOTH, true).receipt().warnings())
@@ -95,11 +97,15 @@ class StandstillVerdictTest {
     void a_node_that_fell_silent_has_obeyed_only_if_it_is_known_to_be_gone() {
         Answers vanished = new Answers(List.of(), List.of(WEB), List.of(), List.of(), false);
 
-        assertThat(new StandstillVerdict(drain(), vanished, survey(false, "web-2"), false).receipt().succeeded()).isTrue();
+        assertThat(new StandstillVerdict(drain(), vanished, survey(false, "web-2"), false)
+                        .receipt()
+                        .succeeded())
+                .isTrue();
         for (Survey now : List.of(BOTH, Survey.NONE)) {
             Receipt receipt = new StandstillVerdict(drain(), vanished, now, true).receipt();
             assertThat(receipt.outcome()).isEqualTo(Outcome.LATE);
-            assertThat(receipt.message()).isEqualTo(WEB + " did not answer, and may still run something. The request is stored.");
+            assertThat(receipt.message())
+                    .isEqualTo(WEB + " did not answer, and may still run something. The request is stored.");
             assertThat(receipt.busy()).containsExactly(WEB);
         }
     }
@@ -112,8 +118,12 @@ class StandstillVerdictTest {
         assertThat(paused.silent()).containsExactly("web-2");
 
         Inquiry drain = inquiry(Request.drain("web-2"));
-        assertThat(new StandstillVerdict(drain, answers(), BOTH, true).receipt().succeeded()).isTrue();
-        assertThat(new StandstillVerdict(drain, answers(), BOTH, false).receipt().succeeded()).isFalse();
+        assertThat(new StandstillVerdict(drain, answers(), BOTH, true).receipt().succeeded())
+                .isTrue();
+        assertThat(new StandstillVerdict(drain, answers(), BOTH, false)
+                        .receipt()
+                        .succeeded())
+                .isFalse();
     }
 
     @Test
@@ -129,11 +139,15 @@ class StandstillVerdictTest {
     @Test
     void an_undrain_names_the_drain_that_still_holds_even_if_the_node_is_down() {
         Inquiry ofMachine = inquiry(Request.undrain("web-1"));
-        assertThat(new StandstillVerdict(ofMachine, answers(here(WEB, Stand.FREE, WEB)), BOTH, true).receipt().message())
+        assertThat(new StandstillVerdict(ofMachine, answers(here(WEB, Stand.FREE, WEB)), BOTH, true)
+                        .receipt()
+                        .message())
                 .contains("stays drained, under the name " + WEB);
 
         store("node db-7", "standstill node db-7 1 lasting anna");
-        assertThat(new StandstillVerdict(inquiry(Request.undrain("db-7:12")), answers(), BOTH, true).receipt().message())
+        assertThat(new StandstillVerdict(inquiry(Request.undrain("db-7:12")), answers(), BOTH, true)
+                        .receipt()
+                        .message())
                 .contains("stays drained, under the name db-7.");
     }
 
@@ -141,7 +155,9 @@ class StandstillVerdictTest {
     void a_request_that_nobody_hears_or_stores_fails_even_if_it_is_forced() {
         Inquiry forced = inquiry(Request.drain("nobody").force());
 
-        assertThat(new StandstillVerdict(forced, answers(here("web-2", Stand.APART)), BOTH, false).receipt().outcome())
+        assertThat(new StandstillVerdict(forced, answers(here("web-2", Stand.APART)), BOTH, false)
+                        .receipt()
+                        .outcome())
                 .isEqualTo(Outcome.NOT_DONE);
     }
 
