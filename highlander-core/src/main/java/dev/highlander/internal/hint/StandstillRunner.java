@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -54,7 +55,8 @@ public final class StandstillRunner {
 
     private volatile KnownStandstills known = KnownStandstills.NONE;
     private volatile @Nullable Change lastHeard;
-    private volatile int loads;
+    /** Counts the reads that have reached the machine. */
+    private final AtomicLong reads = new AtomicLong();
 
     // Guarded by this.
     private final StandstillMachine machine;
@@ -133,18 +135,18 @@ public final class StandstillRunner {
     }
 
     private void read(Map<String, String> notes) {
-        loads++;
+        reads.incrementAndGet();
         step(now -> machine.read(RecordStore.recordsIn(notes), now));
     }
 
     private void load(Notes notes, long number) {
-        int before = loads;
+        long before = reads.get();
         notes.load().whenComplete((found, failure) -> {
             if (failure != null) {
                 step(now -> machine.failed(number, RecordStore.describe(failure), now));
                 return;
             }
-            if (loads == before) {
+            if (reads.get() == before) {
                 found.ifPresent(this::read); // a service of a third party need not tell its listeners
             }
             step(now -> machine.loaded(number, found.isPresent(), now));
