@@ -59,7 +59,7 @@ public interface Singleton extends AutoCloseable {
      */
     Optional<Duration> standingAside();
 
-    /** The drain of this node or the pause of this key that currently keeps the child from running here. */
+    /** The pause of this key, or else the drain of this node, that currently keeps the child from running here. */
     default Optional<Standstill> standstill() {
         return Optional.empty();
     }
