@@ -1,4 +1,5 @@
-# When each alert fires and when it does not: "promtool test rules" on this file, as MonitoringFilesTest does where there is one.
+# The limits and labels of the alerts, on invented samples. MonitoringFilesTest runs this file with "promtool test rules".
+# UnseenAlertsTest of highlander-cli fires each alert with the samples of real nodes.
 rule_files:
   - ../../../../docs/monitoring/prometheus-alerts.yaml
 evaluation_interval: 30s
@@ -80,59 +81,56 @@ tests:
           - labels: ALERTS{alertname="HighlanderTwoRun", alertstate="firing", job="a", key="k", severity="critical"}
             value: 1
 
-  - name: One is stuck
+  - name: A pause silences its own key only
     interval: 30s
     input_series:
-      - series: highlander_state{job="a", instance="x", key="k", state="stuck"}
-        values: 0x4 1x10
+      - series: highlander_state{job="a", instance="x", key="paused", state="running"}
+        values: 0x10
+      - series: highlander_paused{job="a", instance="x", key="paused"}
+        values: 1x10
+      - series: highlander_state{job="a", instance="x", key="k", state="running"}
+        values: 0x10
     promql_expr_test:
-      - expr: count(ALERTS{alertname="HighlanderStuck", alertstate="firing"})
+      - expr: ALERTS{alertstate="firing"}
         eval_time: 3m
         exp_samples:
-          - labels: '{}'
+          - labels: ALERTS{alertname="HighlanderNobodyRuns", alertstate="firing", job="a", key="k", severity="critical"}
             value: 1
 
-  - name: The lock service is out of reach for more than a minute
+  - name: A problem is named by its code, unless a working setup may have it for good
     interval: 30s
     input_series:
       - series: highlander_ready{job="a", instance="x"}
-        values: 1x4 0x10
+        values: 1x10
+      - series: highlander_problem{job="a", instance="x", code="WARNED"}
+        values: 1x10
+      - series: highlander_ready{job="a", instance="y"}
+        values: 1x10
+      - series: highlander_problem{job="a", instance="y", code="UNTESTED"}
+        values: 1x10
     promql_expr_test:
-      - expr: count(ALERTS{alertname="HighlanderLockServiceNotReady", alertstate="firing"})
-        eval_time: 3m
-      - expr: count(ALERTS{alertname="HighlanderLockServiceNotReady", alertstate="firing"})
-        eval_time: 4m
-        exp_samples:
-          - labels: '{}'
-            value: 1
-
-  - name: A lease was nearly used up
-    interval: 30s
-    input_series:
-      - series: highlander_lease_used_max{job="a", instance="x"}
-        values: 0.2x4 0.5x4 0.2x10
-    promql_expr_test:
-      - expr: count(ALERTS{alertname="HighlanderLeaseNearlyUsedUp", alertstate="firing"})
+      - expr: ALERTS{alertstate="firing"}
         eval_time: 3m
         exp_samples:
-          - labels: '{}'
+          - labels: ALERTS{alertname="HighlanderLockServiceProblem", alertstate="firing", job="a", instance="x", code="WARNED", severity="warning"}
             value: 1
 
-  # From zero, which is shown from the beginning: of a series that begins with one, no increase is seen.
-  - name: The first crash loop and the first conflict
-    interval: 30s
+  - name: Failures add up across nodes, and ends that are planned or rare are no crash loop
+    interval: 1m
     input_series:
-      - series: highlander_transitions_total{job="a", instance="x", key="k", to="standby", reason="crash_loop"}
-        values: 0x4 1x40
-      - series: highlander_conflicts_total{job="a", instance="x", key="k"}
-        values: 0x4 1x40
+      - series: highlander_transitions_total{job="a", instance="x", key="k", to="standby", reason="failed"}
+        values: _x20 2x5
+      - series: highlander_transitions_total{job="a", instance="y", key="k", to="standby", reason="start_failed"}
+        values: _x20 2x5
+      - series: highlander_transitions_total{job="a", instance="x", key="ends every two minutes", to="standby", reason="completed"}
+        values: 0+0.5x25
+      - series: highlander_transitions_total{job="a", instance="x", key="is started for each job", to="closed", reason="completed"}
+        values: 0+10x25
     promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 4m
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 22m
         exp_samples:
-          - labels: '{alertname="HighlanderCrashLoop"}'
+          - labels: ALERTS{alertname="HighlanderCrashLoop", alertstate="firing", job="a", instance="x", key="k", severity="warning"}
             value: 1
-          - labels: '{alertname="HighlanderConflict"}'
+          - labels: ALERTS{alertname="HighlanderCrashLoop", alertstate="firing", job="a", instance="y", key="k", severity="warning"}
             value: 1
-      - expr: count(ALERTS{alertstate="firing"})
-        eval_time: 20m

@@ -37,6 +37,8 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>{@code highlander.held}: 1 from the grant of the key to its release, else 0
  *   <li>{@code highlander.state}, tagged {@code state}: 1 for the present state, 0 for the others
+ *   <li>{@code highlander.paused}: 1 while the key is paused
+ *   <li>{@code highlander.drained}: 1 while this node is drained, unless the key is paused too
  *   <li>{@code highlander.transitions}, tagged {@code to} and {@code reason}: the number of transitions
  *   <li>{@code highlander.conflicts}: how often another node held the key as well, and won
  *   <li>{@code highlander.settle}: the time from a grant until the child may start
@@ -47,6 +49,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <ul>
  *   <li>{@code highlander.ready}: 1 while claims are granted, 0 while the service can't be reached or refuses
+ *   <li>{@code highlander.problem}, tagged {@code code}: 1 while the service has the {@linkplain Condition#problem() problem}
+ *       with that code. The gauge of a code appears when its problem first occurs
  *   <li>{@code highlander.lease}: the length of the lease, if there is one
  *   <li>{@code highlander.check}: the time from the sending of a check to its confirmation
  *   <li>{@code highlander.lease.used}: the fraction of the lease that had passed when a check renewed it, from 0 to 1. It is
@@ -62,6 +66,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
     private final Timer checks;
     private final DistributionSummary used;
     private final List<Meter> gauges = new ArrayList<>();
+    private final ProblemGauges problems;
     private final Subscription subscription;
 
     private HighlanderMetrics(MeterRegistry registry, Locks locks, Tags tags) {
@@ -89,6 +94,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
                                 .tags(tags)
                                 .strongReference(true)
                                 .register(registry)));
+        this.problems = new ProblemGauges(registry, locks, tags);
         double nanos = locks.guarantee().lease().orElse(Lease.DEFAULT).nanos();
         this.subscription = locks.listenToChecks(check -> checked(check, nanos));
     }
@@ -142,6 +148,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
     @Override
     public void close() {
         subscription.close();
+        problems.close();
         gauges.forEach(registry::remove);
         synchronized (keys) {
             keys.values().forEach(KeyMeters::close);

@@ -1,6 +1,7 @@
 package dev.highlander.micrometer;
 
 import dev.highlander.Singleton;
+import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Transition;
 import io.micrometer.core.instrument.Gauge;
@@ -44,6 +45,12 @@ final class KeyMeters {
                         of -> of.isAnyIn(present -> present == state));
             }
         }
+        gauge("highlander.paused", "Whether the key is paused", Tags.empty(), of -> of.obeys(Standstill.Kind.KEY));
+        gauge(
+                "highlander.drained",
+                "Whether this node is drained, unless the key is paused",
+                Tags.empty(),
+                of -> of.obeys(Standstill.Kind.NODE));
         settle = timer("highlander.settle", "From a grant of the key to the start that it allowed");
         takeover = timer("highlander.takeover", "From a grant of the key until the child ran here");
         new Transitions(registry, tags).show();
@@ -67,6 +74,10 @@ final class KeyMeters {
 
     private double isAnyIn(Predicate<State> wanted) {
         return open.stream().map(Singleton::state).anyMatch(wanted) ? 1 : 0;
+    }
+
+    private double obeys(Standstill.Kind kind) {
+        return open.stream().flatMap(each -> each.standstill().stream()).anyMatch(each -> each.kind() == kind) ? 1 : 0;
     }
 
     void add(Singleton singleton) {

@@ -10,12 +10,11 @@ import java.util.Locale;
 
 /** The counters of one key's transitions, which the registry keeps. */
 record Transitions(MeterRegistry registry, Tags tags) {
-    /**
-     * Registers the counters that alerts use, at zero. Prometheus sees an increase only in a series that existed before.
-     */
+    /** Registers the counters whose first step raises an alert, at zero. Prometheus sees no increase in a series that begins at 1. */
     void show() {
         conflicts();
         counter(State.STANDBY, Reason.CRASH_LOOP);
+        counter(State.CLOSED, Reason.CRASH_LOOP);
     }
 
     void count(Transition transition) {

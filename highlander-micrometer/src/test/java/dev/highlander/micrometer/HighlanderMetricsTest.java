@@ -22,6 +22,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +49,7 @@ class HighlanderMetricsTest {
         assertThat(state("running")).isZero();
         assertThat(registry.get("highlander.conflicts").counter().count()).isZero();
         assertThat(transitions("standby", "crash_loop")).isZero();
+        assertThat(transitions("closed", "crash_loop")).isZero();
         assertThat(singleton.state()).isEqualTo(State.STANDBY);
     }
 
@@ -134,6 +136,21 @@ class HighlanderMetricsTest {
     }
 
     @Test
+    void a_problem_shows_by_its_code_until_it_ends() {
+        for (String code : List.of("SHARED_KEY", "WARNED")) {
+            locks.condition(new Condition(Condition.Phase.READY, Optional.of(new Condition.Problem(code, "", ""))));
+            time.runUntilIdle();
+        }
+        assertThat(List.of(problem("SHARED_KEY"), problem("WARNED"))).containsExactly(0.0, 1.0);
+
+        locks.condition(Condition.ready());
+        assertThat(problem("WARNED")).isZero();
+
+        metrics.close();
+        assertThat(registry.find("highlander.problem").gauges()).isEmpty();
+    }
+
+    @Test
     void what_shows_the_present_goes_when_the_singleton_is_closed_and_comes_back_with_another() {
         Singleton first = start();
         locks.grant(KEY);
@@ -202,6 +219,10 @@ class HighlanderMetricsTest {
 
     private double gauge(String name) {
         return registry.get(name).gauge().value();
+    }
+
+    private double problem(String code) {
+        return registry.get("highlander.problem").tag("code", code).gauge().value();
     }
 
     private double state(String state) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Highlander;
 import dev.highlander.guide.MonitoredNode;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -41,6 +43,7 @@ class MonitoringFilesTest {
     private static final Path DASHBOARD = Path.of("../docs/monitoring/grafana-dashboard.json");
     private static final Path ALERTS = Path.of("../docs/monitoring/prometheus-alerts.yaml");
     private static final Path PAGE = Path.of("../docs/monitoring/README.md");
+    private static final String NO_PROMTOOL = "There is no promtool on the PATH (Debian's package prometheus has it).";
     private static final Pattern METRIC = Pattern.compile("\\bhighlander_[a-z_]+");
     private static final Pattern SELECTOR = Pattern.compile("(highlander_[a-z_]+)\\{([^}]*)}");
     private static final Pattern LABEL = Pattern.compile("([a-z_]+) *(=~|!~|!=|=)");
@@ -129,7 +132,7 @@ class MonitoringFilesTest {
             Map<?, ?> annotations = (Map<?, ?>) rule.get("annotations");
             assertThat((String) annotations.get("summary")).endsWith(".");
             assertThat((String) annotations.get("description")).endsWith(".");
-            assertThat(((Map<?, ?>) rule.get("labels")).get("severity")).isIn("warning", "critical");
+            assertThat(((Map<?, ?>) rule.get("labels")).get("severity")).isIn("info", "warning", "critical");
         }
     }
 
@@ -148,6 +151,16 @@ class MonitoringFilesTest {
     }
 
     @Test
+    void every_alert_is_fired_by_real_nodes() throws IOException {
+        Path test = Path.of("../highlander-cli/src/test/java/dev/highlander/cli/alerts/UnseenAlertsTest.java");
+
+        assertThat(Files.readString(test))
+                .contains(alerts().stream()
+                        .map(rule -> ".fires(\"" + rule.get("alert") + "\")")
+                        .toList());
+    }
+
+    @Test
     void the_program_of_the_page_is_the_one_that_is_scraped_here() throws IOException {
         String program = Files.readString(Path.of("src/test/java/dev/highlander/guide/MonitoredNode.java"));
 
@@ -157,7 +170,7 @@ class MonitoringFilesTest {
     /** By Prometheus' own checker, where it is installed. */
     @Test
     void promtool_accepts_the_alerts_and_they_fire_when_they_should() throws Exception {
-        assumeTrue(promtoolIsThere(), "promtool, of Prometheus, is not on the PATH");
+        assumeTrue(promtoolIsThere(), NO_PROMTOOL);
 
         promtool("check", "rules", ALERTS.toString());
         promtool("test", "rules", "src/test/resources/alerts-fire.yaml");
@@ -165,7 +178,7 @@ class MonitoringFilesTest {
 
     @Test
     void promtool_accepts_what_the_dashboard_asks(@TempDir Path directory) throws Exception {
-        assumeTrue(promtoolIsThere(), "promtool, of Prometheus, is not on the PATH");
+        assumeTrue(promtoolIsThere(), NO_PROMTOOL);
         StringBuilder rules = new StringBuilder("groups: [{name: dashboard, rules: [\n");
         for (String expression : expressionsOfTheDashboard()) {
             String asked = expression.replace("$__rate_interval", "1m").replaceAll("\\$(job|key)", ".*");
@@ -206,10 +219,17 @@ class MonitoringFilesTest {
     }
 
     private static List<String> expressionsOfTheAlerts() throws IOException {
-        return alerts().stream().map(rule -> (String) rule.get("expr")).toList();
+        return rules().stream()
+                .map(rule -> (String) rule.get("expr"))
+                .map(asked -> asked.replace("highlander:transitions:increase15m", "highlander_transitions_total"))
+                .toList();
     }
 
     private static List<Map<?, ?>> alerts() throws IOException {
+        return rules().stream().filter(rule -> rule.containsKey("alert")).toList();
+    }
+
+    private static List<Map<?, ?>> rules() throws IOException {
         Map<?, ?> file = (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(Files.readString(ALERTS));
         List<Map<?, ?>> rules = new ArrayList<>();
         for (Object group : (List<?>) file.get("groups")) {
@@ -220,12 +240,13 @@ class MonitoringFilesTest {
         return rules;
     }
 
-    /** After one grant, one run and one conflict. */
+    /** After one problem, one grant, one run and one conflict. */
     private static String scrape() throws Exception {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         try (ManualTime time = ManualTime.running();
                 FakeLocks locks = FakeLocks.withLease(time, Lease.DEFAULT)) {
             locks.automatic();
+            locks.condition(new Condition(Condition.Phase.READY, Optional.of(new Condition.Problem("ANY", "", ""))));
             Highlander highlander = MonitoredNode.highlander(locks, registry).withoutShutdownHook();
             try (var singleton = highlander.start(ChildSpec.task("relay", () -> new CountDownLatch(1).await()))) {
                 assertThat(singleton.awaitRunning(Duration.ofMinutes(2))).isTrue();
