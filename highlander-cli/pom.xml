@@ -125,6 +125,15 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <!-- A test uses it. Declaring it for tests would take it out of the jar. -->
+          <ignoredUsedUndeclaredDependencies>
+            <dependency>org.jgroups:jgroups</dependency>
+          </ignoredUsedUndeclaredDependencies>
+        </configuration>
+      </plugin>
       <!-- target/highlander.jar: all that "java -jar" needs, on the class path. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,0 +1,385 @@
+package dev.highlander.cli.alerts;
+
+import static dev.highlander.cli.alerts.ScrapedNode.KEY;
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.Highlander;
+import dev.highlander.cluster.ClusterLocks;
+import dev.highlander.cluster.Detection;
+import dev.highlander.embedded.Ports;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Node;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Supervisor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import org.jgroups.protocols.TCPPING;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Alerts were tested with invented samples only. So one could not fire for a command, and another fired for a planned pause.
+ *
+ * <p>Each test brings real nodes into a situation, and puts their scrapes on a {@link Timeline}. Only the named alerts may fire.
+ */
+@Tag("thorough")
+@EnabledOnOs(OS.LINUX)
+@Execution(ExecutionMode.CONCURRENT)
+class UnseenAlertsTest {
+    private static final String ENDS = "reason=completed|failed|start_failed|crash_loop";
+
+    private final Timeline timeline = new Timeline();
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    @TempDir
+    private Path directory;
+
+    enum FrontEnd {
+        JAVA,
+        COMMAND
+    }
+
+    @BeforeAll
+    static void needPromtool() throws InterruptedException {
+        assumeTrue(Timeline.hasPromtool(), "There is no promtool on the PATH (Debian's package prometheus has it).");
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_healthy_pair_and_its_handover_are_quiet_until_the_last_node_is_gone(FrontEnd front) throws Exception {
+        ScrapedNode a = start(front, "a", files());
+        Scrape holder = a.await("running");
+        ScrapedNode b = start(front, "b", files());
+        Scrape standby = b.await("standby");
+        timeline.then(ofHours(1), holder, standby);
+
+        a.stop();
+        timeline.then(ofSeconds(30), standby);
+        timeline.then(ofHours(1), b.await("running"));
+
+        timeline.then(ofMinutes(2));
+        timeline.then(ofMinutes(10)).fires("HighlanderNobodyReports");
+        timeline.verify(directory);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_pause_and_a_drain_are_quiet_for_a_day_unless_all_nodes_are_drained(FrontEnd front) throws Exception {
+        Highlander operator = Highlander.connect(files());
+        opened.push(operator);
+        ScrapedNode a = start(front, "a", files());
+        a.await("running");
+        ScrapedNode b = start(front, "b", files());
+        b.await("standby");
+
+        operator.pause(KEY);
+        Scrape[] paused = {awaitIdle(a, "highlander_paused"), awaitIdle(b, "highlander_paused")};
+        timeline.then(ofHours(12), paused);
+        timeline.then(ofMinutes(5), paused[0]); // a failed scrape
+        timeline.then(ofHours(11), paused);
+        timeline.then(ofHours(2), paused).fires("HighlanderLongPause");
+
+        operator.drain("a");
+        operator.resume(KEY);
+        Scrape[] drained = {awaitIdle(a, "highlander_drained"), b.await("running")};
+        timeline.then(ofMinutes(20), drained).fires("HighlanderLongPause"); // it ends a little later
+        timeline.then(ofHours(23), drained);
+        timeline.then(ofHours(2), drained).fires("HighlanderLongDrain");
+
+        operator.undrain("a");
+        Scrape[] healthy = {a.await(scrape -> scrape.sum("highlander_drained") == 0), drained[1]};
+        timeline.then(ofMinutes(20), healthy).fires("HighlanderLongDrain");
+        timeline.then(ofMinutes(20), healthy);
+
+        operator.drain("b");
+        operator.drain("a");
+        timeline.then(ofMinutes(10), awaitIdle(a, "highlander_drained"), awaitIdle(b, "highlander_drained"))
+                .fires("HighlanderNobodyRuns");
+
+        operator.pause(KEY);
+        timeline.then(ofMinutes(10), awaitIdle(a, "highlander_paused"), awaitIdle(b, "highlander_paused"));
+        timeline.verify(directory);
+    }
+
+    private static Scrape awaitIdle(ScrapedNode node, String standstill) {
+        return node.await(scrape -> scrape.isIn("standby") && scrape.sum(standstill) == 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_split_cluster_runs_two_copies_and_its_heal_is_a_conflict(FrontEnd front) throws Exception {
+        Scrape[] split;
+        Scrape[] healed;
+        do { // On a busy machine, a copy may lose its key before the heal.
+            closeAll();
+            String cluster = UUID.randomUUID().toString();
+            TCPPING search = new TCPPING().setPortRange(0); // finds nobody until it gets an address
+            ScrapedNode a = startMember(cluster, search);
+            a.await("running");
+            int port = Ports.take();
+            String url =
+                    "cluster://" + cluster + "?detection=quick&bind=127.0.0.1:" + port + "&peers=127.0.0.1:" + port;
+            ScrapedNode b = start(front, "b", LockSettings.of(url));
+            split = withoutLease(b.await("running"), a.await("running"));
+
+            search.setInitialHosts(List.of(new InetSocketAddress("127.0.0.1", port)));
+            b.await(scrape -> scrape.isIn("standby") || a.scrape().isIn("standby"));
+            healed = withoutLease(b.await("standby|running"), a.await("standby|running"));
+        } while (healed[0].sum("highlander_conflicts_total") == 0
+                || !healed[0].isIn("standby")
+                || !healed[1].isIn("running"));
+
+        timeline.then(ofMinutes(2), split);
+        timeline.then(ofMinutes(10), split).fires("HighlanderTwoRun");
+        timeline.then(ofMinutes(16), healed).fires("HighlanderConflict");
+        timeline.then(ofMinutes(10), healed);
+        timeline.verify(directory);
+
+        Timeline scrapedLate = new Timeline();
+        scrapedLate.then(ofMinutes(16), healed).fires("HighlanderConflict");
+        scrapedLate.then(ofMinutes(10), healed);
+        scrapedLate.verify(directory);
+    }
+
+    private ScrapedNode startMember(String cluster, TCPPING search) throws InterruptedException {
+        Locks locks = ClusterLocks.builder()
+                .node(Node.named("a"))
+                .detection(Detection.QUICK)
+                .bind("127.0.0.1:" + Ports.take())
+                .discovery(() -> search)
+                .join(cluster);
+        opened.push(locks);
+        return discardLater(new JavaNode(Highlander.with(locks), false, Highlander::start));
+    }
+
+    /** A cluster that merges quickly has a lease of 2 s, which a busy machine does nearly use up. */
+    private static Scrape[] withoutLease(Scrape... scrapes) {
+        for (Scrape scrape : scrapes) {
+            scrape.samples().keySet().removeIf(series -> series.startsWith("highlander_lease_used"));
+        }
+        return scrapes;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_child_that_outlasts_its_kill_by_half_a_minute_is_stuck(FrontEnd front) throws Exception {
+        ScrapedNode a = start(front, "a", files(), true);
+        Scrape running = a.await("running");
+        a.stop();
+        Scrape stuck = a.await("stuck");
+
+        timeline.then(ofMinutes(10), running);
+        timeline.then(ofSeconds(30), stuck);
+        timeline.then(ofSeconds(90), stuck).fires("HighlanderStuck");
+        timeline.then(ofMinutes(10), stuck).fires("HighlanderStuck", "HighlanderNobodyRuns");
+        timeline.verify(directory);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_outage_and_unreadable_notes_have_an_alert_each(FrontEnd front) throws Exception {
+        String database = postgres().newDatabase();
+        ScrapedNode a = start(front, "a", database(database, postgres().port()).set("ledger", "true"));
+        Scrape holder = a.await(scrape -> scrape.isIn("running") && scrape.sum("highlander_lease_used_count") > 0);
+        Wire wire = wire();
+        ScrapedNode b = start(front, "b", database(database, wire.port()).set("ledger", "true"));
+        timeline.then(ofHours(1), holder, b.await("standby"));
+
+        wire.close();
+        Scrape cutOff = b.await(scrape -> scrape.sum("highlander_ready") == 0 && scrape.sum("highlander_problem") == 1);
+        timeline.then(ofMinutes(1), holder, cutOff);
+        timeline.then(ofMinutes(10), holder, cutOff).fires("HighlanderLockServiceNotReady");
+
+        Connection administrator = postgres().connect(database);
+        opened.push(administrator);
+        administrator.setAutoCommit(false);
+        administrator.createStatement().execute("lock table highlander_notes");
+        Scrape blind = a.await(scrape -> scrape.sum("highlander_problem", "code=LEDGER_LOCKED") == 1);
+        timeline.then(ofMinutes(1), blind);
+        timeline.then(ofMinutes(10), blind).fires("HighlanderLockServiceProblem");
+        timeline.verify(directory);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_slow_database_nearly_uses_up_the_lease(FrontEnd front) throws Exception {
+        Wire wire = wire();
+        ScrapedNode a = start(
+                front, "a", database(postgres().newDatabase(), wire.port()).lease(Lease.of(ofSeconds(8))));
+        Scrape slow;
+        do { // A busy machine adds to the delay, and may cost the node its key.
+            a.await("running");
+            wire.delayReplies(ofMillis(1900)); // two checks in a row then take 0.475 of the lease
+            slow = a.await(scrape -> scrape.sum("highlander_lease_used_max") > 0.45 || !scrape.isIn("running"));
+            wire.delayReplies(ofMillis(0));
+        } while (!slow.isIn("running") || slow.sum("highlander_ready") == 0);
+
+        timeline.then(ofMinutes(2), slow).fires("HighlanderLeaseNearlyUsedUp");
+        timeline.verify(directory);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void the_fourth_failure_is_a_crash_loop(FrontEnd front) throws Exception {
+        ScrapedNode a = start(front, "a", files());
+        timeline.then(ofMinutes(20), a.await("running"));
+        timeline.then(ofMinutes(5), afterEnds(a, 3, 1));
+
+        Scrape looped = afterEnds(a, 1, 1);
+        timeline.then(ofMinutes(16), looped).fires("HighlanderCrashLoop");
+        timeline.then(ofMinutes(10), looped);
+
+        timeline.then(ofMinutes(5), afterEnds(a, 4, 1)).fires("HighlanderCrashLoop");
+        timeline.verify(directory);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_child_that_keeps_ending_without_an_error_is_in_a_crash_loop(FrontEnd front) throws Exception {
+        ScrapedNode a = start(front, "a", files());
+        timeline.then(ofMinutes(20), a.await("running"));
+        timeline.then(ofMinutes(5), afterEnds(a, 15, 0)).fires("HighlanderCrashLoop");
+        timeline.verify(directory);
+    }
+
+    @Test
+    void a_java_child_is_in_a_crash_loop_however_it_is_restarted() throws Exception {
+        List<JavaNode.Start> starts = List.of(
+                (highlander, child) -> highlander.standAside(ofSeconds(0)).start(child),
+                (highlander, child) ->
+                        highlander.restartInPlace(10, ofMinutes(1)).start(child),
+                (highlander, child) -> supervise(highlander, child, 10));
+        for (var start : starts) {
+            ScrapedNode a = startJava(start);
+            Timeline own = new Timeline();
+            own.then(ofMinutes(20), a.await("running"));
+            own.then(ofMinutes(5), afterEnds(a, 4, 1)).fires("HighlanderCrashLoop");
+            own.verify(directory);
+            a.stop();
+        }
+    }
+
+    @Test
+    void a_java_child_that_fails_to_start_or_shows_no_progress_is_in_a_crash_loop() throws Exception {
+        List<JavaNode.Start> starts = List.of(
+                (highlander, child) -> highlander.standAside(ofSeconds(0)).start(child.start(() -> {
+                    throw new IOException("on purpose");
+                })),
+                (highlander, child) -> highlander
+                        .standAside(ofSeconds(0))
+                        .start(highlander
+                                .task(KEY, term -> new CountDownLatch(1).await())
+                                .expectProgress(ofMillis(100))));
+        for (var start : starts) {
+            ScrapedNode a = startJava(start);
+            Timeline own = new Timeline();
+            own.then(ofMinutes(1), a.await(scrape -> ends(scrape) >= 4)).fires("HighlanderCrashLoop");
+            own.verify(directory);
+            a.stop();
+        }
+    }
+
+    /** The counter of this loop shows 1 for ever, and the gauges of the singleton are gone. */
+    @Test
+    void a_supervisor_that_gives_up_before_the_first_scrape_has_had_a_crash_loop() throws Exception {
+        ScrapedNode a = startJava((highlander, child) ->
+                supervise(highlander.restartInPlace(0, ofMinutes(1)).standAside(ofSeconds(0)), child, 0));
+        a.endChild(1);
+        Scrape over = a.await(scrape -> ends(scrape) == 1 && scrape.sum("highlander_state") == 0);
+
+        timeline.then(ofMinutes(16), over).fires("HighlanderCrashLoop");
+        timeline.then(ofMinutes(10), over);
+        timeline.verify(directory);
+    }
+
+    private static AutoCloseable supervise(Highlander highlander, ChildSpec child, int restarts)
+            throws InterruptedException {
+        return Supervisor.oneForOne(highlander.wrap(child))
+                .maxRestarts(restarts, ofMinutes(1))
+                .withoutShutdownHook()
+                .start();
+    }
+
+    /** Ends the child {@code count} times, and returns a scrape of its next run. */
+    private static Scrape afterEnds(ScrapedNode node, int count, int status) throws Exception {
+        double before = ends(node.scrape());
+        for (int i = 0; i < count; i++) {
+            node.endChild(status);
+        }
+        return node.await(scrape -> ends(scrape) == before + count && scrape.isIn("running"));
+    }
+
+    private static double ends(Scrape scrape) {
+        return scrape.sum("highlander_transitions_total", ENDS);
+    }
+
+    private ScrapedNode start(FrontEnd front, String name, LockSettings locks) throws Exception {
+        return start(front, name, locks, false);
+    }
+
+    private ScrapedNode start(FrontEnd front, String name, LockSettings locks, boolean slowToEnd) throws Exception {
+        LockSettings named = locks.node(Node.named(name));
+        return discardLater(
+                front == FrontEnd.JAVA
+                        ? new JavaNode(Highlander.connect(named), slowToEnd, Highlander::start)
+                        : new CommandNode(named, slowToEnd));
+    }
+
+    private ScrapedNode startJava(JavaNode.Start start) throws InterruptedException {
+        return discardLater(new JavaNode(Highlander.connect(files().node(Node.named("a"))), false, start));
+    }
+
+    private ScrapedNode discardLater(ScrapedNode node) {
+        opened.push(node::discard);
+        return node;
+    }
+
+    private Wire wire() throws IOException {
+        Wire wire = new Wire(postgres().port());
+        opened.push(wire);
+        return wire;
+    }
+
+    private LockSettings files() {
+        return LockSettings.of(directory.resolve("locks").toUri().toString());
+    }
+
+    private static LockSettings database(String name, int port) {
+        String url = postgres().libpqUrl(name).replace(":" + postgres().port(), ":" + port);
+        return LockSettings.of(url);
+    }
+
+    private static PostgresServer postgres() {
+        return PostgresServer.shared(18);
+    }
+}
