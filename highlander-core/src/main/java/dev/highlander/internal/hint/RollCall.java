@@ -185,9 +185,12 @@ final class RollCall implements RequestMachine<String, RollCall.Answers> {
     }
 
     private void note(Here answer, long now) {
-        Here earlier = answers.get(answer.id());
-        boolean hasClosed = earlier != null && earlier.stand() != Stand.APART && answer.stand() == Stand.APART;
-        answers.put(answer.id(), hasClosed ? still(earlier) : answer);
+        // A node that the subject no longer concerns has closed its singleton.
+        answers.merge(
+                answer.id(),
+                answer,
+                (earlier, next) ->
+                        earlier.stand() != Stand.APART && next.stand() == Stand.APART ? still(earlier) : next);
         heardAt.put(answer.id(), now);
     }
 
