@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.springframework.asm.ClassReader;
 import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
@@ -115,12 +114,21 @@ class PromisedSpringTest {
                             ? "write"
                             : method.isAnnotationPresent(DeleteOperation.class) ? "delete" : "";
             if (!verb.isEmpty()) {
-                lines.add(verb + " " + id
-                        + Arrays.stream(method.getParameters())
-                                .map(PromisedSpringTest::parameter)
-                                .collect(Collectors.joining()));
+                String line = verb + " " + id;
+                for (Parameter parameter : method.getParameters()) {
+                    if (isOptional(parameter)) {
+                        lines.add(line); // a new optional parameter breaks no request
+                    }
+                    line += parameter(parameter);
+                }
+                lines.add(line);
             }
         }
+    }
+
+    private static boolean isOptional(Parameter parameter) {
+        return Arrays.stream(parameter.getAnnotations())
+                .anyMatch(each -> each.annotationType().getSimpleName().equals("Nullable"));
     }
 
     private static String parameter(Parameter parameter) {

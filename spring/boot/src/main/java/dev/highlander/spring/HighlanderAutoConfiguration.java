@@ -161,6 +161,11 @@ public class HighlanderAutoConfiguration {
         highlander = highlander.candidate(Binder.get(environment)
                 .bind("highlander.candidate", Boolean.class)
                 .orElse(true));
+        if (Binder.get(environment)
+                .bind("highlander.stored-requests-only", Boolean.class)
+                .orElse(false)) {
+            highlander = highlander.storedRequestsOnly();
+        }
         for (SingletonListener listener : listeners.orderedStream().toList()) {
             highlander = highlander.listener(listener);
         }

@@ -3,11 +3,13 @@ package dev.highlander.spring;
 import dev.highlander.Highlander;
 import dev.highlander.Location;
 import dev.highlander.Locator;
+import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spring.internal.actuator.LastTransitions;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.actuator.Reachability;
@@ -116,24 +118,47 @@ public final class HighlanderEndpoint {
      * @param action as on the command line: {@code step-down}, {@code move}, {@code drain}, {@code undrain}, {@code pause} or {@code resume}
      * @param name the instance for {@code drain} and {@code undrain}, otherwise the key
      * @param to the instance that should get the key, only for {@code move}
+     * @param force whether to take a name that nobody knows. The default is false
      * @throws InvalidEndpointRequestException if there is no such action, {@code to} is missing, or {@code name} can't be a key
      */
     @WriteOperation
     @SuppressWarnings("deprecation") // Boot 3.5 takes a parameter as optional by this annotation only
-    public RequestReport request(String action, String name, @org.springframework.lang.Nullable String to) {
+    public RequestReport request(
+            String action,
+            String name,
+            @org.springframework.lang.Nullable String to,
+            @org.springframework.lang.Nullable Boolean force) {
+        Request request = requestOf(action, name, to);
+        try {
+            return RequestReport.of(
+                    request, highlander.request(Boolean.TRUE.equals(force) ? request.force() : request));
+        } catch (LocksUnavailableException | UnsupportedOperationException e) {
+            return RequestReport.unavailable(String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted before all instances had answered.", e);
+        }
+    }
+
+    /** Sends a request with {@code force}, so that it takes any name. */
+    public RequestReport request(String action, String name, @Nullable String to) {
+        return request(action, name, to, true);
+    }
+
+    private static Request requestOf(String action, String name, @Nullable String to) {
         try {
             return switch (action) {
-                case "step-down" -> RequestReport.of(highlander.stepDown(Key.parse(name)));
+                case "step-down" -> Request.stepDown(Key.parse(name));
                 case "move" -> {
-                    if (to == null) {
+                    if (to == null || to.isBlank()) {
                         throw invalid("There is no instance to move " + name + " to.", "give its name as to");
                     }
-                    yield RequestReport.of(highlander.move(Key.parse(name), to));
+                    yield Request.move(Key.parse(name), to);
                 }
-                case "drain" -> RequestReport.of(highlander.drain(name));
-                case "undrain" -> RequestReport.of(highlander.undrain(name));
-                case "pause" -> RequestReport.of(highlander.pause(Key.parse(name)));
-                case "resume" -> RequestReport.of(highlander.resume(Key.parse(name)));
+                case "drain" -> Request.drain(name);
+                case "undrain" -> Request.undrain(name);
+                case "pause" -> Request.pause(Key.parse(name));
+                case "resume" -> Request.resume(Key.parse(name));
                 default ->
                     throw invalid(
                             "There is no action " + action + ".",
@@ -141,9 +166,6 @@ public final class HighlanderEndpoint {
             };
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()), "name has to be a key, or the name of an instance");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted before all instances had answered.", e);
         }
     }
 

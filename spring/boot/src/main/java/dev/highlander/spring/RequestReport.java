@@ -1,27 +1,65 @@
 package dev.highlander.spring;
 
-import dev.highlander.Compliance;
-import dev.highlander.Handover;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.Request.Action;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a request to other instances.
  *
- * @param outcome {@code DONE}, or why it was not done: {@code NOT_HELD}, {@code NOT_WAITING}, {@code LATE} or {@code NO_ANSWER}
- * @param nodes the instances that have answered
- * @param lasting whether instances that start later obey too. Null for a handover, which does not affect later instances
+ * @param outcome {@code DONE}, or why it was not done: {@code UNKNOWN_NAME}, {@code NOT_HELD}, {@code NOT_WAITING}, {@code
+ *     NO_ANSWER}, {@code LATE}, {@code UNAVAILABLE}, or {@code NOT_DONE} for any other reason
+ * @param nodes the instances that obey
+ * @param lasting whether instances that start later obey too. Null for a handover, which does not affect later instances, and if
+ *     the outcome is {@code UNAVAILABLE}
+ * @param message what has happened, in whole sentences
+ * @param warnings sentences that the operator should read even after a success
+ * @param busy the instances that may still run something against the request
+ * @param silent the instances that the request may concern, and that did not answer
  */
 public record RequestReport(
-        String outcome, List<String> nodes, @Nullable Boolean lasting) {
-    static RequestReport of(Handover handover) {
-        return new RequestReport(handover.outcome().name(), handover.answered(), null);
+        String outcome,
+        List<String> nodes,
+        @Nullable Boolean lasting,
+        String message,
+        List<String> warnings,
+        List<String> busy,
+        List<String> silent) {
+    /** A report without a message, warnings, and busy or silent instances. */
+    public RequestReport(String outcome, List<String> nodes, @Nullable Boolean lasting) {
+        this(outcome, nodes, lasting, "", List.of(), List.of(), List.of());
     }
 
-    static RequestReport of(Compliance compliance) {
-        String outcome = !compliance.busy().isEmpty()
-                ? "LATE"
-                : compliance.nodes().isEmpty() && !compliance.lasting() ? "NO_ANSWER" : "DONE";
-        return new RequestReport(outcome, compliance.nodes(), compliance.lasting());
+    static RequestReport of(Request request, Receipt receipt) {
+        boolean isHandover = request.action() == Action.STEP_DOWN || request.action() == Action.MOVE;
+        String hint = receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME
+                ? " If the name is right, send the request with \"force\": true."
+                : "";
+        return new RequestReport(
+                outcome(request.action(), receipt),
+                receipt.nodes(),
+                isHandover ? null : receipt.lasting(),
+                receipt.message() + hint,
+                receipt.warnings(),
+                receipt.busy(),
+                receipt.silent());
+    }
+
+    /** Keeps the outcomes of 0.2.0 for the failures that it knew, because scripts compare them. */
+    private static String outcome(Action action, Receipt receipt) {
+        if (receipt.outcome() != Receipt.Outcome.NOT_DONE || !receipt.busy().isEmpty()) {
+            return receipt.outcome().name();
+        }
+        return switch (action) {
+            case STEP_DOWN -> "NOT_HELD";
+            case MOVE -> "NOT_WAITING";
+            default -> receipt.nodes().isEmpty() && !receipt.lasting() ? "NO_ANSWER" : "NOT_DONE";
+        };
+    }
+
+    static RequestReport unavailable(String message) {
+        return new RequestReport("UNAVAILABLE", List.of(), null, message, List.of(), List.of(), List.of());
     }
 }

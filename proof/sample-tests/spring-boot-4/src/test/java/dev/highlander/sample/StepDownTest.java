@@ -8,7 +8,6 @@ import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
-import dev.highlander.spring.test.AutoConfigureFakeLocks;
 import dev.highlander.supervisor.Task;
 import java.io.IOException;
 import java.net.URI;
@@ -30,7 +29,6 @@ import org.springframework.context.annotation.Bean;
         webEnvironment = WebEnvironment.RANDOM_PORT,
         properties = {"spring.datasource.url=jdbc:h2:mem:stepdown", "management.endpoint.highlander.access=unrestricted"
         })
-@AutoConfigureFakeLocks
 class StepDownTest {
     @Autowired
     private Highlander highlander;
@@ -80,6 +78,16 @@ class StepDownTest {
 
         await().atMost(Duration.ofSeconds(30)).until(() -> hourly.state() == State.STANDBY);
         assertThat(http("GET", "/actuator/highlander/orders/relay", "")).startsWith("404 ");
+    }
+
+    @Test
+    void a_request_for_an_unknown_name_fails_unless_it_is_forced() throws Exception {
+        assertThat(http("POST", "/actuator/highlander", "{\"action\":\"resume\",\"name\":\"no-such\"}"))
+                .startsWith("409 ")
+                .contains("\"outcome\":\"UNKNOWN_NAME\"", "\"message\":\"No node", "\"silent\":[]");
+        assertThat(http("POST", "/actuator/highlander", "{\"action\":\"resume\",\"name\":\"no-such\",\"force\":true}"))
+                .startsWith("200 ")
+                .contains("\"outcome\":\"DONE\"", "\"warnings\":[\"no-such was not paused.");
     }
 
     @TestConfiguration(proxyBeanMethods = false)

@@ -98,7 +98,8 @@ class ActuatorTest {
             HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);
 
             assertThat(endpoint.request("pause", "here", null))
-                    .isEqualTo(new RequestReport("DONE", List.of("node"), false));
+                    .extracting(RequestReport::outcome, RequestReport::nodes, RequestReport::lasting)
+                    .containsExactly("DONE", List.of("node"), false);
 
             assertThat(endpoint.singleton("here"))
                     .singleElement()
