@@ -10,9 +10,11 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +31,7 @@ final class JdbcProxy implements InvocationHandler {
     private static final Set<String> LOCAL =
             Set.of("isClosed", "unwrap", "isWrapperFor", "toString", "addBatch", "wasNull", "findColumn");
 
-    /**
-     * All public interfaces of a class. A proxy needs them, because applications cast statements to their driver's interfaces.
-     */
+    /** All public interfaces of a class. A proxy needs them, because applications cast to their driver's interfaces. */
     private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
         @Override
         protected Class<?>[] computeValue(Class<?> type) {
@@ -59,7 +59,7 @@ final class JdbcProxy implements InvocationHandler {
     }
 
     static Connection of(TermConnection owner, Connection target) {
-        return (Connection) new JdbcProxy(owner, target, null).as(JdbcProxy.class.getClassLoader(), Connection.class);
+        return (Connection) new JdbcProxy(owner, target, null).as(Connection.class);
     }
 
     /** Returns the owner of {@code connection}, if the connection is such a proxy and is still tied to a term. */
@@ -80,12 +80,30 @@ final class JdbcProxy implements InvocationHandler {
         }
     }
 
-    private Object as(@Nullable ClassLoader loader, Class<?>... interfaces) {
-        return Proxy.newProxyInstance(loader, interfaces, this);
+    /** Returns a proxy with all interfaces of the target, or else with {@code type} alone. */
+    private Object as(Class<?> type) {
+        try {
+            return Proxy.newProxyInstance(target.getClass().getClassLoader(), INTERFACES.get(target.getClass()), this);
+        } catch (IllegalArgumentException | LinkageError e) {
+            // An interface is sealed, conflicts with another, or needs a missing class.
+            return Proxy.newProxyInstance(JdbcProxy.class.getClassLoader(), new Class<?>[] {type}, this);
+        }
     }
 
     @Override
     public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
+            throws SQLException {
+        try {
+            return answer(self, method, arguments);
+        } catch (SQLException e) {
+            // This method declares only a subclass, so its caller would get an UndeclaredThrowableException.
+            throw method.getName().equals("setClientInfo") && !(e instanceof SQLClientInfoException)
+                    ? new SQLClientInfoException(e.getMessage(), e.getSQLState(), Map.of(), e)
+                    : e;
+        }
+    }
+
+    private @Nullable Object answer(Object self, Method method, @Nullable Object @Nullable [] arguments)
             throws SQLException {
         String name = method.getName();
         if (name.equals("equals")) {
@@ -94,12 +112,15 @@ final class JdbcProxy implements InvocationHandler {
         if (name.equals("hashCode")) {
             return System.identityHashCode(target);
         }
-        if (parent == null && name.equals("close")) {
+        if (parent == null && name.equals("close") && method.getParameterCount() == 0) {
             owner.close();
             return null;
         }
         if (owner.isCut()) {
             return afterCut(name);
+        }
+        if (arguments != null && arguments.length == 1 && asksForTarget(name, arguments[0])) {
+            return name.equals("unwrap") ? target : true;
         }
         Object result = mayWait(method)
                 ? owner.call(target, name, () -> Optional.ofNullable(call(method, arguments)))
@@ -115,6 +136,17 @@ final class JdbcProxy implements InvocationHandler {
                 && Proxy.getInvocationHandler(other) instanceof JdbcProxy handler
                 && handler.owner == owner
                 && handler.target == target;
+    }
+
+    /**
+     * Whether the call unwraps to a class of the target. A proxy can't extend that class, and HikariCP's wrappers do not unwrap to
+     * themselves.
+     */
+    private boolean asksForTarget(String method, @Nullable Object argument) {
+        return argument instanceof Class<?> type
+                && (method.equals("unwrap") || method.equals("isWrapperFor"))
+                && !type.isInterface()
+                && type.isInstance(target);
     }
 
     /** Answers without the driver, because an abandoned call may still hold the driver's locks. */
@@ -163,7 +195,8 @@ final class JdbcProxy implements InvocationHandler {
 
     private Object wrap(Object self, Class<?> type, Object result) {
         if (type == Connection.class) {
-            return owner.proxy();
+            // A pool's connection may return the one that it wraps. Callers repeat that until they reach the driver.
+            return parent == null && result != target ? result : owner.proxy();
         }
         if (!type.isInterface() || !WRAPPED.contains(type)) {
             return result;
@@ -171,11 +204,6 @@ final class JdbcProxy implements InvocationHandler {
         if (type == Statement.class && parent instanceof Statement) {
             return parent;
         }
-        JdbcProxy handler = new JdbcProxy(owner, result, self);
-        try {
-            return handler.as(result.getClass().getClassLoader(), INTERFACES.get(result.getClass()));
-        } catch (IllegalArgumentException e) { // an interface is sealed, or two interfaces conflict
-            return handler.as(JdbcProxy.class.getClassLoader(), type);
-        }
+        return new JdbcProxy(owner, result, self).as(type);
     }
 }

@@ -96,7 +96,7 @@ class TiedConnectionTest {
         }
     }
 
-    private static <T> T inOneTerm(Callable<T> work) throws Exception {
+    static <T> T inOneTerm(Callable<T> work) throws Exception {
         FutureTask<T> result = new FutureTask<>(work);
         try (FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic()) {
             Singleton singleton = Highlander.with(locks).run("tied", term -> {

@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.connections;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.ProxyConnection;
 import dev.highlander.Term;
 import dev.highlander.jdbc.datasource.TermDataSource;
 import java.lang.System.Logger.Level;
@@ -9,6 +10,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,10 +77,36 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             return bean; // another bean's method returned the same object
         }
         try {
-            return super.postProcessAfterInitialization(bean, name);
+            Object proxy = super.postProcessAfterInitialization(bean, name);
+            if (proxy != null && proxy != bean) {
+                copyPublicFields(name, bean, proxy);
+            }
+            return proxy;
         } catch (AopConfigException e) {
             LOG.log(Level.DEBUG, () -> "The data source \"" + name + "\" can't have a proxy.", e);
             return bean;
+        }
+    }
+
+    /** A proxy is a second object, whose fields are empty. It passes on calls, but can't pass on the use of a field. */
+    private static void copyPublicFields(String name, Object bean, Object proxy) {
+        for (Field field : bean.getClass().getFields()) {
+            if (Modifier.isStatic(field.getModifiers())
+                    || !field.getDeclaringClass().isInstance(proxy)) {
+                continue;
+            }
+            boolean copied = field.trySetAccessible();
+            if (copied) {
+                ReflectionUtils.setField(field, proxy, ReflectionUtils.getField(field, bean));
+            }
+            if (!copied || !Modifier.isFinal(field.getModifiers())) {
+                LOG.log(
+                        Level.WARNING,
+                        "Other beans do not share the public field {0} of the data source \"{1}\", because they get a proxy"
+                                + " that aborts the connections of singletons. Replace the field by a getter and a setter.",
+                        field.getName(),
+                        name);
+            }
         }
     }
 
@@ -89,7 +117,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
 
         @Override
         public boolean matches(Method method, Class<?> type) {
-            return takesConnection(method) || isOfWrapper(method);
+            return takesConnection(method) || isOfWrapper(method) || evicts(method);
         }
 
         /** A final method would run on the proxy itself, whose fields are empty. */
@@ -109,6 +137,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
         }
     }
 
+    /** A method that returns a type of its own is left out, because a tied connection may not have that type. */
     private static boolean takesConnection(Method method) {
         return method.getName().equals("getConnection") && method.getReturnType() == Connection.class;
     }
@@ -118,6 +147,12 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                 && (method.getName().equals("unwrap") || method.getName().equals("isWrapperFor"));
     }
 
+    private static boolean evicts(Method method) {
+        return PoolWait.HIKARI
+                && method.getParameterCount() == 1
+                && method.getName().equals("evictConnection");
+    }
+
     private static final class Tie implements MethodInterceptor {
         /** The deprecated class in highlander-postgres is given by name, because its module may be absent. */
         private static final Set<String> NAMES =
@@ -125,7 +160,12 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-            if (!takesConnection(call.getMethod())) {
+            if (evicts(call.getMethod())) {
+                HikariEviction.unwrapArgument(call);
+                return call.proceed();
+            }
+            // Not !takesConnection: Spring has replaced a bridge method by the one with the narrower type.
+            if (isOfWrapper(call.getMethod())) {
                 return call.getArguments()[0] instanceof Class<?> type && NAMES.contains(type.getName())
                         ? itself(call, type)
                         : call.proceed();
@@ -162,6 +202,19 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                     Tie.class.getClassLoader(),
                     new Class<?>[] {DataSource.class},
                     (self, method, arguments) -> call.proceed());
+        }
+    }
+
+    /** HikariCP evicts only a connection of its own class, and ignores all others. A separate class, because it may be absent. */
+    private static final class HikariEviction {
+        static void unwrapArgument(MethodInvocation call) {
+            if (call.getArguments()[0] instanceof Connection connection && Proxy.isProxyClass(connection.getClass())) {
+                try {
+                    ((ProxyMethodInvocation) call).setArguments(connection.unwrap(ProxyConnection.class));
+                } catch (SQLException e) {
+                    // The connection is of another pool, or it is aborted and leaves its pool anyway.
+                }
+            }
         }
     }
 
