@@ -128,6 +128,9 @@ public final class LockServices {
         if (prefix.matches("(mysql|mariadb|sqlserver):")) {
             return start + "Write it as a JDBC URL, which begins with \"jdbc:" + prefix + "\".";
         }
+        if (prefix.equals("r2dbc:")) {
+            return "Locks do not work through R2DBC. Write a JDBC URL of the same database, and add its JDBC driver.";
+        }
         return start + remedy(prefix) + ", or " + known + "."
                 + (failures.isEmpty() ? "" : " A provider could not be loaded: " + failures.get(0));
     }

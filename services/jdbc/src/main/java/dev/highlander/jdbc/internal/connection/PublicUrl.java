@@ -31,13 +31,13 @@ public final class PublicUrl {
     public static String of(String url) {
         Matcher start = DRIVER.matcher(url);
         String driver = start.lookingAt() ? start.group() : "";
-        boolean hasQuery = driver.matches("jdbc:(mysql|mariadb|postgresql|oracle)\\b.*");
+        boolean hasQuery = driver.matches("jdbc:(.*:)?(mysql|mariadb|postgresql|oracle)\\b.*");
         String address = (hasQuery ? QUERY : PARAMETERS).split(url, 2)[0];
         if (address.contains("(")) {
             return driver + HOST.matcher(address).results().map(PublicUrl::host).collect(Collectors.joining(","));
         }
         int login = address.lastIndexOf('@');
-        if (driver.startsWith("jdbc:oracle:")) {
+        if (driver.contains(":oracle:")) {
             return driver + (login < 0 ? "" : address.substring(login));
         }
         return login < 0 ? address : driver + address.substring(login + 1);

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.connection;
 
+import dev.highlander.spi.WrappingDrivers;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -13,16 +14,17 @@ public final class UrlConnector implements Connector {
     public UrlConnector(String url, Properties properties) {
         this.url = url;
         this.properties = (Properties) properties.clone();
-        if (url.startsWith("jdbc:postgresql:")) {
+        String inner = WrappingDrivers.removedFrom(url);
+        if (inner.startsWith("jdbc:postgresql:")) {
             // One message for each statement: a network cut between Execute and Sync would leave rows locked.
             setDefault("preferQueryMode", "simple");
             // A pooler in transaction mode does not know statements that an earlier transaction prepared.
             setDefault("prepareThreshold", "0");
-        } else if (url.startsWith("jdbc:mysql:")) {
+        } else if (inner.startsWith("jdbc:mysql:")) {
             // Falling back to the URL's first host blocks a heartbeat for as long as that host does not answer.
             setDefault("secondsBeforeRetrySource", "0");
             setDefault("queriesBeforeRetrySource", "0");
-        } else if (url.startsWith("jdbc:sqlserver:")) {
+        } else if (inner.startsWith("jdbc:sqlserver:")) {
             // The columns are varchar, and their indexes don't serve a comparison with nvarchar.
             setDefault("sendStringParametersAsUnicode", "false");
         }

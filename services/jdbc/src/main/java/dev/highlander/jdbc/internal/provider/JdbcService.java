@@ -19,6 +19,7 @@ import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
 import dev.highlander.spi.Visitors;
+import dev.highlander.spi.WrappingDrivers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ final class JdbcService implements LockService {
      * SQL Server, a port and parameters may follow the slashes too.
      */
     private static final Pattern PASSWORD = Pattern.compile(
-            "(password\\d?|pwd|secret|token)\\s*=\\s*[^\\s&;,)]|//[^/@?]*:(?!\\d*;\\w+=)[^/@?]+@|^jdbc:oracle:[^/@]*/[^@]+@",
+            "(password\\d?|pwd|secret|token)\\s*=\\s*[^\\s&;,)]|//[^/@?]*:(?!\\d*;\\w+=)[^/@?]+@|^jdbc:([\\w-]+:)*oracle:[^/@]*/[^@]+@",
             Pattern.CASE_INSENSITIVE);
 
     /** Matches the URLs of H2 and HSQLDB that mean a database in this process. */
@@ -77,14 +78,15 @@ final class JdbcService implements LockService {
     /** Warns if other nodes can't see this database, or if Highlander is not tested on it. */
     private Optional<String> warning() {
         String remedy = " runs its own copy. Give the URL of a server that all nodes reach, or use lock files.";
-        if (IN_MEMORY.matcher(url).lookingAt()) {
+        String inner = WrappingDrivers.removedFrom(url);
+        if (IN_MEMORY.matcher(inner).lookingAt()) {
             return Optional.of(
                     "The database " + directory + " is in the memory of this process, so each process" + remedy);
         }
-        if (IN_A_FILE.matcher(url).lookingAt()) {
+        if (IN_A_FILE.matcher(inner).lookingAt()) {
             return Optional.of("The database " + directory + " is a file of this machine, so each machine" + remedy);
         }
-        if (url.startsWith("jdbc:oracle:") || url.startsWith("jdbc:sqlserver:")) {
+        if (inner.startsWith("jdbc:oracle:") || inner.startsWith("jdbc:sqlserver:")) {
             return Optional.of(
                     "Highlander is not tested on Oracle and SQL Server. Try a failover before you rely on it.");
         }

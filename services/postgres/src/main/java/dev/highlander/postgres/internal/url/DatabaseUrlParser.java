@@ -1,7 +1,9 @@
 package dev.highlander.postgres.internal.url;
 
+import dev.highlander.spi.WrappingDrivers;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,8 +16,6 @@ public final class DatabaseUrlParser {
 
     private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+.-]*):.*", Pattern.DOTALL);
     private static final Pattern SUBPROTOCOL = Pattern.compile("jdbc:([a-z][a-z0-9]{0,15}):");
-    /** Drivers that wrap the Postgres driver, and watch or choose its connections. */
-    private static final Pattern WRAPPER = Pattern.compile("(?i)jdbc:(?:p6spy|otel|aws-wrapper):(?=[a-z])");
 
     /** Plugins of the AWS wrapper that supply a fresh password for each connection. */
     private static final Pattern AWS_LOG_IN =
@@ -49,10 +49,7 @@ public final class DatabaseUrlParser {
     }
 
     private static String unwrapped(String url) {
-        String text = url;
-        for (Matcher wrapper = WRAPPER.matcher(text); wrapper.lookingAt(); wrapper = WRAPPER.matcher(text)) {
-            text = "jdbc:" + text.substring(wrapper.end());
-        }
+        String text = WrappingDrivers.removedFrom(url);
         if (!text.equals(url) && AWS_LOG_IN.matcher(url).matches()) {
             throw new IllegalArgumentException("The database URL has the AWS wrapper make the password. Give Highlander"
                     + " connections(...) that come from the same driver.");
@@ -91,6 +88,11 @@ public final class DatabaseUrlParser {
         if (ContainerUrl.isOne(text)) {
             return "The database URL leads to a container, and only Testcontainers knows where that is. Give its data source,"
                     + " or the container's own getJdbcUrl().";
+        }
+        Optional<String> wrapper = WrappingDrivers.unknownIn(text);
+        if (wrapper.isPresent()) {
+            return "The database URL has the driver \"" + wrapper.get()
+                    + "\" in front, which Highlander does not know.";
         }
         if (lower.startsWith("jdbc:")) {
             Matcher kind = SUBPROTOCOL.matcher(lower);

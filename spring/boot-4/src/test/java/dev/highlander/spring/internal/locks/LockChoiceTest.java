@@ -109,7 +109,7 @@ class LockChoiceTest {
     }
 
     private static Facts facts(List<ApplicationDatabase> databases, List<String> sources, @Nullable String primary) {
-        return new Facts(sources, Optional.ofNullable(primary), databases);
+        return new Facts(sources, Optional.ofNullable(primary), databases, false);
     }
 
     private static LockChoice choose(

@@ -1,31 +1,32 @@
 package dev.highlander.spring.internal.locks;
 
-/** Reads the kind of database from a JDBC URL. */
-public final class JdbcUrls {
-    private static final String POSTGRES = "jdbc:postgresql:";
+import dev.highlander.spi.WrappingDrivers;
 
+/** Reads the kind of database from a JDBC URL, also behind a wrapping driver. */
+public final class JdbcUrls {
     private JdbcUrls() {}
 
     static boolean isPostgres(String url) {
-        return url.startsWith(POSTGRES);
+        return kind(url).equals("postgresql");
     }
 
     /** Whether each process has a database of its own under this URL. */
     public static boolean isInMemory(String url) {
-        return url.startsWith("jdbc:h2:mem:") || url.startsWith("jdbc:hsqldb:mem:");
+        return begins(url, "h2:mem:") || begins(url, "hsqldb:mem:");
     }
 
     /** Whether each machine has a database of its own under this URL. */
     static boolean isFile(String url) {
-        return kind(url).equals("h2")
-                && !isInMemory(url)
-                && !url.startsWith("jdbc:h2:tcp:")
-                && !url.startsWith("jdbc:h2:ssl:");
+        return kind(url).equals("h2") && !isInMemory(url) && !begins(url, "h2:tcp:") && !begins(url, "h2:ssl:");
+    }
+
+    private static boolean begins(String url, String prefix) {
+        return WrappingDrivers.removedFrom(url).startsWith("jdbc:" + prefix);
     }
 
     /** Returns the text between {@code jdbc:} and the next colon, such as {@code h2}. Empty for any other URL. */
     public static String kind(String url) {
-        String[] parts = url.split(":", 3);
+        String[] parts = WrappingDrivers.removedFrom(url).split(":", 3);
         return parts.length > 2 && parts[0].equals("jdbc") ? parts[1] : "";
     }
 }

@@ -20,8 +20,10 @@ sealed interface LockChoice {
      * @param dataSources the names of all data source beans
      * @param primary the data source that Spring injects if none is named
      * @param databases the databases that Boot connects to
+     * @param r2dbc whether the application has a connection factory of R2DBC
      */
-    record Facts(List<String> dataSources, Optional<String> primary, List<ApplicationDatabase> databases) {}
+    record Facts(
+            List<String> dataSources, Optional<String> primary, List<ApplicationDatabase> databases, boolean r2dbc) {}
 
     static LockChoice of(HighlanderProperties properties, Facts facts) {
         boolean tables = properties.locks() == LockService.JDBC;
@@ -39,6 +41,9 @@ sealed interface LockChoice {
         if (!facts.dataSources.isEmpty()) {
             return new FromDataSource(
                     facts.primary.orElseThrow(() -> LockProblems.severalDatabases(facts.dataSources)));
+        }
+        if (facts.r2dbc && (tables || facts.databases.isEmpty())) {
+            throw LockProblems.onlyR2dbc();
         }
         if (tables) {
             throw LockProblems.noDataSource();

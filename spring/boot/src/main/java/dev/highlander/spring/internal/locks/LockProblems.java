@@ -65,6 +65,33 @@ public final class LockProblems {
                 null);
     }
 
+    static SetupException onlyR2dbc() {
+        return noLocks(
+                "Highlander has no lock service: the application reaches its database only through R2DBC, and locks need JDBC."
+                        + " Spring Boot ignores spring.datasource.url in such an application.",
+                "Set highlander.url to a JDBC URL of the same database, such as jdbc:postgresql://host/database, and"
+                        + " set highlander.postgres.username and .password. Another kind of database needs its JDBC driver,"
+                        + " and its log-in in the URL.",
+                null);
+    }
+
+    static SetupException unknownWrapper(String dataSource, String driver) {
+        return noLocks(
+                "Highlander can't tell where the data source \"" + dataSource
+                        + "\" leads, because it does not know its driver \"" + driver + "\".",
+                "Set highlander.url to the URL of the database without that driver, with its log-in. Or set"
+                        + " highlander.locks=jdbc to keep the locks in tables, through that driver.",
+                null);
+    }
+
+    static SetupException ledgerWithoutPostgres(String dataSource, ApplicationDatabase database) {
+        return noLocks(
+                "highlander.postgres.ledger is true, but the data source \"" + dataSource + "\" (" + database
+                        + ") does not lead to a Postgres. The ledger, and catchUp with it, exist only there.",
+                "Remove highlander.postgres.ledger, or set highlander.postgres.url to a Postgres that all instances reach.",
+                null);
+    }
+
     static SetupException notPostgres(ApplicationDatabase database) {
         return noLocks(
                 "Highlander has no lock service: the application's database (" + database + ") is not a Postgres.",

@@ -5,6 +5,7 @@ import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.LockServices;
+import dev.highlander.spi.WrappingDrivers;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;
@@ -30,6 +31,8 @@ public final class LocksFactory {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
     public static final boolean POSTGRES = isPresent("dev.highlander.postgres.PostgresLocks");
     private static final boolean TABLES = isPresent("dev.highlander.jdbc.JdbcLocks");
+
+    private static final String R2DBC = "io.r2dbc.spi.ConnectionFactory";
 
     /** This bean exists only while devtools can restart the application. */
     private static final String DEVTOOLS =
@@ -133,8 +136,15 @@ public final class LocksFactory {
 
     /** Returns the record of ticks for {@code locks}, which may be the application's own bean. */
     public Ticks ticks(Locks locks) {
-        if (!POSTGRES || !properties.postgres().ledger()) {
-            return Ticks.NONE;
+        if (!POSTGRES || !PostgresService.areAdvisory(locks)) {
+            return new Ticks.None("Only advisory locks of Postgres record ticks, and this application has "
+                    + locks.getClass().getSimpleName()
+                    + ". Remove catchUp, or stop all instances and set highlander.url to a Postgres, with"
+                    + " highlander.postgres.ledger=true.");
+        }
+        if (!properties.postgres().ledger()) {
+            return new Ticks.None(
+                    "Ticks are recorded only with a ledger. Set highlander.postgres.ledger=true on all instances.");
         }
         return postgres().ticks(locks, () -> connections().call());
     }
@@ -155,7 +165,13 @@ public final class LocksFactory {
         List<String> names = Stream.of(beans.getBeanNamesForType(DataSource.class, true, false))
                 .filter(name -> !ScopedProxyUtils.isScopedTarget(name))
                 .toList();
-        return new LockChoice.Facts(names, usual(names), databases);
+        return new LockChoice.Facts(names, usual(names), databases, hasR2dbc());
+    }
+
+    private boolean hasR2dbc() {
+        ClassLoader loader = beans.getBeanClassLoader();
+        return ClassUtils.isPresent(R2DBC, loader)
+                && beans.getBeanNamesForType(ClassUtils.resolveClassName(R2DBC, loader), true, false).length > 0;
     }
 
     /** Returns the data source that Spring injects if none is named. */
@@ -201,10 +217,16 @@ public final class LocksFactory {
     private Locks otherThanPostgres(String dataSource, DataSource source, SetupException refusal) {
         ApplicationDatabase database = DataSourceUrl.of(source)
                 .orElseGet(() -> databases.size() == 1 ? databases.get(0) : new ApplicationDatabase("", null, null));
-        if (JdbcUrls.isPostgres(database.url())
-                || isTest()
-                || properties.locks() != null
-                || properties.postgres().ledger()) {
+        if (JdbcUrls.isPostgres(database.url()) || isTest()) {
+            throw refusal;
+        }
+        WrappingDrivers.unknownIn(database.url()).ifPresent(driver -> {
+            throw LockProblems.unknownWrapper(dataSource, driver);
+        });
+        if (properties.postgres().ledger()) {
+            throw database.url().isEmpty() ? refusal : LockProblems.ledgerWithoutPostgres(dataSource, database);
+        }
+        if (properties.locks() != null) {
             throw refusal;
         }
         if (JdbcUrls.isInMemory(database.url()) && beans.containsBeanDefinition(DEVTOOLS)) {

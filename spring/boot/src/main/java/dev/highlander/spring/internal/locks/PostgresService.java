@@ -69,11 +69,13 @@ public final class PostgresService {
         return logIn;
     }
 
-    /** Returns the record of ticks. It records nothing unless {@code locks} keep a ledger. */
+    static boolean areAdvisory(Locks locks) {
+        return locks instanceof PostgresLocks;
+    }
+
+    /** Returns the record of ticks beside the ledger of {@code locks}, which are {@linkplain #areAdvisory advisory}. */
     Ticks ticks(Locks locks, Callable<Connection> connections) {
-        return settings.ledger() && locks instanceof PostgresLocks postgres
-                ? new TickTable(connections, postgres.namespace(), settings.ledgerSchema(), lease)
-                : Ticks.NONE;
+        return new TickTable(connections, ((PostgresLocks) locks).namespace(), settings.ledgerSchema(), lease);
     }
 
     /**

@@ -6,8 +6,12 @@ import java.util.Optional;
 
 /** Records which ticks of cron schedules have begun, on any instance. */
 public interface Ticks {
-    /** Records nothing, and lets every tick begin. */
-    Ticks NONE = new Ticks() {
+    /**
+     * Records nothing, and lets every tick begin.
+     *
+     * @param why the cause and its remedy, in whole sentences
+     */
+    record None(String why) implements Ticks {
         @Override
         public Optional<Instant> begunUntil(String method, Term term) {
             return Optional.empty();
@@ -17,7 +21,7 @@ public interface Ticks {
         public boolean begin(String method, Term term, Instant tick) {
             return true;
         }
-    };
+    }
 
     /**
      * Called when {@code term} begins. Returns the latest tick of {@code method} that began in an earlier term, or the start of

@@ -115,6 +115,7 @@ final class ChildFactory {
         if (bean instanceof Runnable runnable) {
             return ChildSpec.task(id, runnable::run);
         }
+        UnguardedCalls.refuseLostSchedules(origin, AopUtils.getTargetClass(bean));
         throw SingletonProblems.nothingToRun(
                 origin, AopUtils.getTargetClass(bean).getName());
     }
@@ -172,12 +173,8 @@ final class ChildFactory {
         }
         Object bean = beans.getBean(name);
         Ticks ticks = beans.getBean(Ticks.class);
-        if (annotation.catchUp() && ticks == Ticks.NONE) {
-            LOG.log(
-                    Level.WARNING,
-                    "{0} has catchUp = true, which has no effect without a ledger. Keep the locks on Postgres, and set"
-                            + " highlander.postgres.ledger=true on all instances.",
-                    origin);
+        if (annotation.catchUp() && ticks instanceof Ticks.None none) {
+            LOG.log(Level.WARNING, "{0} has catchUp = true, but its missed ticks are skipped. {1}", origin, none.why());
         }
         Map<Method, Method> invocable = new LinkedHashMap<>();
         methods.forEach(each -> invocable.put(each, invocable(each, bean, origin)));

@@ -66,6 +66,21 @@ final class SingletonProblems {
                 "Let it return when its work is done. Highlander calls it on a thread of its own.");
     }
 
+    static SetupException suspends(String origin) {
+        return problem(
+                origin
+                        + " is a @ClusterSingleton, but it is a suspend function, so it returns while its work still runs."
+                        + " Highlander could not stop that work when the key is lost.",
+                "Remove suspend, and put the body into runBlocking { }. The interrupt of a stop then cancels the coroutine.");
+    }
+
+    static SetupException lostSchedule(String origin, String method) {
+        return problem(
+                origin + " is a @ClusterSingleton without a schedule: " + method
+                        + "() overrides a @Scheduled method, and Spring does not pass that annotation on to an override.",
+                "Repeat @Scheduled on the override. For a loop, use a method of another name.");
+    }
+
     static SetupException calledBySpring(String origin, String method, String why, String remedy) {
         return problem(
                 origin + " is a @ClusterSingleton, but Spring also calls " + method + "() on every instance, because "

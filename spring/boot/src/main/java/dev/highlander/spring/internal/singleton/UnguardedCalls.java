@@ -26,6 +26,7 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
@@ -39,7 +40,6 @@ final class UnguardedCalls {
      * names, because most of their libraries may be absent.
      */
     private static final Set<String> ANNOTATIONS = Set.of(
-            "Scheduled",
             "PostConstruct",
             "PreDestroy",
             "Autowired",
@@ -82,6 +82,9 @@ final class UnguardedCalls {
             "org.reactivestreams.Subscription",
             "reactor.core.Disposable");
 
+    /** Kotlin's compiler adds a parameter of this type to each suspend function. */
+    private static final String CONTINUATION = "kotlin.coroutines.Continuation";
+
     private static final Set<String> ASYNC = Set.of("Async", "Asynchronous");
 
     /** The methods that run a bean as a whole. Spring may call {@code stop} at any time, because that makes no second copy. */
@@ -104,6 +107,11 @@ final class UnguardedCalls {
      * @throws SetupException if the method can run without Highlander
      */
     static void refuse(String origin, Method method, Class<?> type, @Nullable BeanDefinition definition) {
+        if (Stream.of(method.getParameterTypes())
+                .anyMatch(each -> each.getName().equals(CONTINUATION))) {
+            throw SingletonProblems.suspends(origin);
+        }
+        refuseLostSchedule(origin, method);
         refuseAsync(origin, method, type);
         if (returnsBeforeItsEnd(method.getReturnType())) {
             throw SingletonProblems.returnsAtOnce(
@@ -121,10 +129,24 @@ final class UnguardedCalls {
     static void refuse(String origin, Class<?> type, @Nullable BeanDefinition definition) {
         MethodFilter entries = method -> ENTRIES.contains(method.getName());
         for (Method entry : MethodIntrospector.selectMethods(type, entries)) {
+            refuseLostSchedule(origin, entry);
             refuseAsync(origin, entry, type);
             // Highlander starts a lifecycle bean itself. ChildFactory refuses the bean if Spring would start it too.
             Stream<Class<?>> others = INTERFACES.stream().filter(each -> each != Lifecycle.class);
             refuseCall(origin, entry, call(entry, type, others, definition));
+        }
+    }
+
+    /** Explains why a bean has nothing to run, if the reason is an override of its {@code @Scheduled} method. */
+    static void refuseLostSchedules(String origin, Class<?> type) {
+        MethodFilter all = method -> true;
+        MethodIntrospector.selectMethods(type, all).forEach(method -> refuseLostSchedule(origin, method));
+    }
+
+    /** An override without its own {@code @Scheduled} would run as a loop, which its author does not expect. */
+    private static void refuseLostSchedule(String origin, Method method) {
+        if (Schedule.annotations(method).isEmpty() && annotations(method).isPresent(Scheduled.class)) {
+            throw SingletonProblems.lostSchedule(origin, method.getName());
         }
     }
 
@@ -151,12 +173,10 @@ final class UnguardedCalls {
     }
 
     private static Optional<Call> byAnnotation(Method method) {
-        boolean isSchedule = !Schedule.annotations(method).isEmpty(); // a schedule runs only on the holder
         return annotations(method).stream()
                 .filter(each -> {
                     String name = simpleName(each);
-                    return (ANNOTATIONS.contains(name) && !(isSchedule && name.equals("Scheduled")))
-                            || name.endsWith("Listener");
+                    return ANNOTATIONS.contains(name) || name.endsWith("Listener");
                 })
                 .findFirst()
                 .map(each -> "@" + simpleName(each.getRoot()))
