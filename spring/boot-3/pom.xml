@@ -187,10 +187,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- They need Spring Framework 7. -->
+          <!-- They need Spring Framework 7 or Spring Batch 6. -->
           <testExcludes>
             <testExclude>**/ImportedServicesTest.java</testExclude>
             <testExclude>**/RetryableAfterLossTest.java</testExclude>
+            <testExclude>**/BatchStaysStartedTest.java</testExclude>
+            <testExclude>**/DailyImport.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>
