@@ -3,6 +3,7 @@ package dev.highlander.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Highlander;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.PostgresServer;
@@ -12,6 +13,7 @@ import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
+import dev.highlander.supervisor.ChildSpec;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -64,7 +66,9 @@ final class CostTest {
     private static void measure(String database, String url) throws Exception {
         for (int keys : List.of(1, 10_000)) {
             AtomicLong statements = new AtomicLong();
-            try (JdbcLocks holder = open(url, "holder-" + keys, statements)) {
+            try (JdbcLocks holder = open(url, "holder-" + keys, statements);
+                    Highlander node = Highlander.with(holder).withoutShutdownHook()) {
+                node.start(Key.of("reads-notes"), ChildSpec.service("idle", () -> () -> {})); // as every real node does
                 Holds first = new Holds(holder, keys);
                 first.awaitAll(keys);
                 try (JdbcLocks standby = open(url, "standby-" + keys, new AtomicLong())) {
