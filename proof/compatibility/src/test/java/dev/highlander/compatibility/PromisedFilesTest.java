@@ -30,6 +30,9 @@ class PromisedFilesTest {
         }
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (file.endsWith("writer.lock")) {
+                    continue; // earlier processes read only the files that end with .txt
+                }
                 String path = file.getParent().getFileName() + "/" + file.getFileName();
                 String content = Files.readString(file);
                 if (!path.startsWith("messages-") || content.equals(Hints.TEXT)) {
