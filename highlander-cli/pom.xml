@@ -132,6 +132,9 @@
           <ignoredUsedUndeclaredDependencies>
             <dependency>org.jgroups:jgroups</dependency>
           </ignoredUsedUndeclaredDependencies>
+          <ignoredNonTestScopedDependencies>
+            <dependency>org.jgroups:jgroups</dependency>
+          </ignoredNonTestScopedDependencies>
         </configuration>
       </plugin>
       <!-- target/highlander.jar: all that "java -jar" needs, on the class path. -->

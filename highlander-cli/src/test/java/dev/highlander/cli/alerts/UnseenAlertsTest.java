@@ -19,6 +19,7 @@ import dev.highlander.lock.Node;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -152,7 +153,7 @@ class UnseenAlertsTest {
             ScrapedNode b = start(front, "b", LockSettings.of(url));
             split = withoutLease(b.await("running"), a.await("running"));
 
-            search.setInitialHosts(List.of(new InetSocketAddress("127.0.0.1", port)));
+            search.setInitialHosts(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
             b.await(scrape -> scrape.isIn("standby") || a.scrape().isIn("standby"));
             healed = withoutLease(b.await("standby|running"), a.await("standby|running"));
         } while (healed[0].sum("highlander_conflicts_total") == 0
