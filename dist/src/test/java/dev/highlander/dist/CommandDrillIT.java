@@ -86,21 +86,6 @@ class CommandDrillIT {
         }
     }
 
-    private record LockFiles(Path directory) implements LockPlace {
-        @Override
-        public List<String> options(int node) {
-            return List.of("--local", "--directory", directory.toString());
-        }
-
-        @Override
-        public boolean waitsForFrozen() {
-            return true;
-        }
-
-        @Override
-        public void close() {}
-    }
-
     /** Each lock service and each guard at least once, or the ones that are asked for. */
     static Stream<Arguments> servicesAndGuards() {
         String service = System.getProperty("drills.service");

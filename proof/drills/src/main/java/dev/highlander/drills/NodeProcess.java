@@ -30,15 +30,19 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     static NodeProcess start(Program program, NodeArguments arguments) {
+        return start(arguments.name(), arguments.log(), program.words(arguments));
+    }
+
+    static NodeProcess start(String name, Path log, List<String> command) {
         List<String> words = new ArrayList<>(List.of("setsid"));
-        words.addAll(program.words(arguments));
-        Path output = outputOf(arguments.name(), arguments.log());
+        words.addAll(command);
+        Path output = outputOf(name, log);
         try {
             Process process = new ProcessBuilder(words)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                     .start();
-            return new NodeProcess(arguments.name(), arguments.log(), process);
+            return new NodeProcess(name, log, process);
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "No node was started. Processes are told apart by setsid (util-linux): is it installed?", e);
