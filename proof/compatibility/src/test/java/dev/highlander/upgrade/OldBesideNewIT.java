@@ -6,6 +6,8 @@ import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -36,6 +38,8 @@ class OldBesideNewIT {
             + "'; exit 99; }; echo \"runs with token $HIGHLANDER_TOKEN\"; exec cat";
 
     private static final String TOKEN = "runs with token ";
+    private static final String PAUSED = "the key job is paused";
+    private static final String DRAINED = "the node \\S+ is drained";
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Version v1;
@@ -112,32 +116,45 @@ class OldBesideNewIT {
 
     @Test
     void nodes_of_0_2_0_cooperate_on_tables_that_they_made() throws Exception {
-        pauseAndResume(LockService.tables(jdbcDatabase()), v2, present);
+        shareNotes(LockService.tables(jdbcDatabase()), v2, present, present);
     }
 
     @Test
     void nodes_of_0_2_0_cooperate_on_tables_that_this_version_made() throws Exception {
-        pauseAndResume(LockService.tables(jdbcDatabase()), present, v2);
+        shareNotes(LockService.tables(jdbcDatabase()), present, v2, present);
     }
 
     @Test
     void nodes_of_0_2_0_cooperate_on_postgres() throws Exception {
-        moveAndKill(LockService.postgres(database()), present, v2);
+        shareTexts(LockService.postgres(database()), present, v2);
     }
 
     @Test
     void nodes_of_0_2_0_cooperate_on_postgres_with_a_ledger() throws Exception {
-        pauseAndResume(LockService.postgres(database(), "--ledger"), v2, present);
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        LockService service = LockService.postgres(server.libpqUrl(database), "--ledger");
+        Running holder = shareNotes(service, v2, present, present);
+
+        // A command of 0.2.0 that may not write the note only sends its text.
+        try (Connection connection = server.connect(database);
+                Statement statement = connection.createStatement()) {
+            statement.execute("create role stranger login password 'stranger'");
+        }
+        String url = server.libpqUrl(database).replaceFirst("//[^@]*@", "//stranger:stranger@");
+        ask(LockService.postgres(url), v2, List.of(), "pause", "job").awaitSuccess();
+
+        holder.await(PAUSED, 2);
     }
 
     @Test
     void nodes_of_0_2_0_cooperate_in_a_peer_cluster() throws Exception {
-        moveAndKill(LockService.cluster("upgrade-" + UUID.randomUUID()), v2, present);
+        shareTexts(LockService.cluster("upgrade-" + UUID.randomUUID()), v2, present);
     }
 
     @Test
     void nodes_of_0_2_0_cooperate_in_lock_files() throws Exception {
-        pauseAndResume(LockService.files(directory.resolve("locks")), present, v2);
+        shareNotes(LockService.files(directory.resolve("locks")), present, v2, v2);
     }
 
     /** The key moves to a node of the second version on request, and returns when that node is killed. Returns the holder. */
@@ -161,17 +178,52 @@ class OldBesideNewIT {
         return three;
     }
 
-    /** After {@link #moveAndKill}, one version writes the note of a pause. The other one obeys it and removes it. */
-    private void pauseAndResume(LockService service, Version first, Version second) throws Exception {
-        Running holder = moveAndKill(service, first, second);
+    /**
+     * After {@link #moveAndKill}, each version stores a request. Nodes of the other version obey it, whether they run or start
+     * later, until {@code ender} ends it. Returns the holder, which has the second version.
+     */
+    private Running shareNotes(LockService service, Version first, Version second, Version ender) throws Exception {
+        Running drained = moveAndKill(service, first, second);
+        ask(service, second, List.of(), "drain", drained.name()).awaitSuccess();
+        drained.await(DRAINED);
         ask(service, first, List.of(), "pause", "job").awaitSuccess();
-        holder.terminate();
-        Running later = node(service, "job", second);
-        later.await("the key job is paused");
+        Running holder = node(service, "job", second);
+        holder.await(PAUSED);
 
-        ask(service, second, List.of(), "resume", "job").awaitSuccess();
+        ask(service, ender, List.of(), "resume", "job").awaitSuccess();
 
-        assertThat(token(later)).isGreaterThan(token(holder));
+        assertThat(token(holder)).isGreaterThan(token(drained));
+        drained.terminate();
+        Running restarted = node(service, "job", first, drained.name());
+        restarted.await(DRAINED);
+
+        ask(service, ender, List.of(), "undrain", drained.name()).awaitSuccess();
+
+        awaitStandby(restarted, holder);
+        return holder;
+    }
+
+    /** After {@link #moveAndKill}, nodes of both versions obey requests that are not stored, and their ends. */
+    private void shareTexts(LockService service, Version first, Version second) throws Exception {
+        Running one = moveAndKill(service, first, second);
+        Running two = node(service, "job", second, one);
+        awaitStandby(two, one);
+        List<Running> both = List.of(one, two);
+
+        ask(service, second, both, "drain", one.name()).awaitSuccess();
+
+        one.await(DRAINED);
+        two.await(TOKEN);
+
+        ask(service, first, both, "pause", "job").awaitSuccess();
+
+        two.await(PAUSED);
+
+        ask(service, second, both, "undrain", one.name()).awaitSuccess();
+        two.terminate();
+        ask(service, second, List.of(one), "resume", "job").awaitSuccess();
+
+        one.await(TOKEN, 2);
     }
 
     private static String jdbcDatabase() {
@@ -258,7 +310,10 @@ class OldBesideNewIT {
     }
 
     private Running node(LockService service, String key, Version version, Running... peers) throws IOException {
-        String name = version.name() + "-" + started.size();
+        return node(service, key, version, version.name() + "-" + started.size(), peers);
+    }
+
+    private Running node(LockService service, String key, Version version, String name, Running... peers) throws IOException {
         String address = "127.0.0.1:" + Ports.take();
         List<String> words = new ArrayList<>(List.of("run", "--key", key, "--node", name, "--connect-timeout", "0"));
         words.addAll(service.optionsFor(

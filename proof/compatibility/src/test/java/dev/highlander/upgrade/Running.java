@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 final class Running {
     private final Version version;
     private final String name;
+    /** The name in the story, where a restarted node needs one of its own. */
+    private final String speaker;
+
     private final String address;
     private final Story story;
     private final Process process;
@@ -20,6 +23,7 @@ final class Running {
     Running(Version version, String name, String address, Story story, List<String> arguments) throws IOException {
         this.version = version;
         this.name = name;
+        this.speaker = story.begin(name);
         this.address = address;
         this.story = story;
         process = version.command(arguments).redirectErrorStream(true).start();
@@ -31,11 +35,11 @@ final class Running {
     /** To the end of the last process that writes there. */
     private void read() {
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-            lines.lines().forEach(line -> story.add(name, line));
+            lines.lines().forEach(line -> story.add(speaker, line));
         } catch (IOException | UncheckedIOException e) {
-            story.add(name, e.toString());
+            story.add(speaker, e.toString());
         } finally {
-            story.end(name);
+            story.end(speaker);
         }
     }
 
@@ -53,7 +57,12 @@ final class Running {
 
     /** The first line in which this regular expression is found. */
     String await(String expression) throws InterruptedException {
-        return story.await(name, expression);
+        return await(expression, 1);
+    }
+
+    /** Like {@link #await(String)}, for the line with this number among those that match. */
+    String await(String expression, int number) throws InterruptedException {
+        return story.await(speaker, expression, number);
     }
 
     /** Waits until it ends by itself, and fails unless its status is 0. */

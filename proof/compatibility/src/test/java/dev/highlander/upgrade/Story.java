@@ -28,6 +28,11 @@ final class Story {
         }
     }
 
+    /** Returns a name for a new process that no ended one has. */
+    synchronized String begin(String process) {
+        return ended.contains(process) ? begin(process + "'") : process;
+    }
+
     synchronized void add(String process, String text) {
         lines.add(new Line(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin), process, text));
         notifyAll();
@@ -38,16 +43,17 @@ final class Story {
         ended.add(process);
     }
 
-    /** The first line of {@code process} in which the regular expression is found; fails once two copies ran. */
-    synchronized String await(String process, String expression) throws InterruptedException {
+    /** Waits for {@code number} lines of a process that match the regular expression, and returns the last. Fails once two copies ran. */
+    synchronized String await(String process, String expression, int number) throws InterruptedException {
         Pattern pattern = Pattern.compile(expression);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (true) {
             if (lines.stream().anyMatch(line -> line.text.contains(TWO_COPIES))) {
                 throw new AssertionError("The versions do not exclude each other." + this);
             }
+            int found = 0;
             for (Line line : lines) {
-                if (line.process.equals(process) && pattern.matcher(line.text).find()) {
+                if (line.process.equals(process) && pattern.matcher(line.text).find() && ++found == number) {
                     return line.text;
                 }
             }
