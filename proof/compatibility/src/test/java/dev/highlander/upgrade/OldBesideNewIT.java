@@ -313,7 +313,8 @@ class OldBesideNewIT {
         return node(service, key, version, version.name() + "-" + started.size(), peers);
     }
 
-    private Running node(LockService service, String key, Version version, String name, Running... peers) throws IOException {
+    private Running node(LockService service, String key, Version version, String name, Running... peers)
+            throws IOException {
         String address = "127.0.0.1:" + Ports.take();
         List<String> words = new ArrayList<>(List.of("run", "--key", key, "--node", name, "--connect-timeout", "0"));
         words.addAll(service.optionsFor(

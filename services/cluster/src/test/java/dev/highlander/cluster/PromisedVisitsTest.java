@@ -33,6 +33,7 @@ class PromisedVisitsTest {
     void questions_are_written_and_read_as_in_earlier_versions() throws IOException {
         assertQuestion("status-question", new Question(ID, Optional.empty()));
         assertQuestion("texts-question", new Question(ID, Optional.of(new Visit(new UUID(3, 4), "default", TEXTS))));
+        assertQuestion("names-question", new Question(ID, Optional.of(MemberNames.QUESTION)));
     }
 
     private static void assertQuestion(String name, Question question) throws IOException {
