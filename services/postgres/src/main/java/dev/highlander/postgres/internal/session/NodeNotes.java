@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeNotes {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+    /** The longest wait for a locked table. Checks, releases and answers all wait behind a read. */
+    private static final long LOCK_MILLIS = 250;
+
     private static final String UNREADABLE = "NOTES_UNREADABLE";
     private static final String TAKES_NOTHING = "This node takes no key until it has read the pauses and drains there.";
     private static final String MAY_MISS = "This node may miss pauses and drains.";
@@ -77,7 +80,7 @@ final class NodeNotes {
     Optional<Map<String, String>> load(LedgerNotes table) throws SQLException, RefusedException {
         LedgerNotes.Reading reading;
         try {
-            reading = table.read(settings.lockMillis() / 4); // a check may be waiting
+            reading = table.read(Math.min(settings.lockMillis() / 4, LOCK_MILLIS));
         } catch (RefusedException e) {
             fail(e.problem());
             throw e;
