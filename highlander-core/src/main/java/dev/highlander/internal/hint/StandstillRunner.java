@@ -50,6 +50,7 @@ public final class StandstillRunner {
 
     private final Locks locks;
     private final Supplier<List<LocalSingleton>> singletons;
+    private final String lastingName;
     /** A node without a name of its own also goes by the name of its machine. */
     private final List<String> names;
 
@@ -70,9 +71,8 @@ public final class StandstillRunner {
     public StandstillRunner(Locks locks, Supplier<List<LocalSingleton>> singletons) {
         this.locks = locks;
         this.singletons = singletons;
-        this.names = Stream.of(locks.node().name(), locks.node().lastingName())
-                .distinct()
-                .toList();
+        this.lastingName = locks.node().lastingName(); // may block, so not on the decisions thread
+        this.names = Stream.of(locks.node().name(), lastingName).distinct().toList();
         Duration answer = locks.messages().flatMap(Messages::answerTime).orElse(Duration.ZERO);
         this.machine = new StandstillMachine(id, names, locks.notes().isPresent(), answer.toNanos());
     }
@@ -256,7 +256,7 @@ public final class StandstillRunner {
                     roll.call(),
                     id,
                     node,
-                    locks.node().lastingName(),
+                    lastingName,
                     machine.highestVersion(),
                     stand,
                     MessageCodec.fitted(trouble),
