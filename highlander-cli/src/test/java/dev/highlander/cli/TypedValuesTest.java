@@ -124,11 +124,14 @@ class TypedValuesTest {
     @CsvSource({
         "PGPASSFILE, postgres://localhost/app",
         "PGPASSFILE, jdbc:postgresql://localhost/app",
-        "PGSERVICEFILE, postgres://localhost/app?service=app"
+        "PGSERVICEFILE, postgres://localhost/app?service=app",
+        "PGSSLCERT, postgres://localhost/app",
+        "PGSSLKEY, postgres://localhost/app",
+        "PGSSLROOTCERT, postgres://localhost/app"
     })
     void a_huge_file_is_refused_unread(String variable, String url) throws IOException {
         environment.put(variable, hugeFile().toString());
 
-        assertThat(refusal("explain --postgres=" + url)).contains("has more than 1048576 bytes");
+        assertThat(refusal("explain --postgres=" + url)).containsPattern("has more than \\d+ bytes");
     }
 }

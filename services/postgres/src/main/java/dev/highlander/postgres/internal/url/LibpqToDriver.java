@@ -2,6 +2,7 @@ package dev.highlander.postgres.internal.url;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.postgres.internal.url.LibpqSettings.Setting;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,9 @@ import org.postgresql.PGProperty;
  * Refuses what the driver can't do.
  */
 final class LibpqToDriver {
+    /** A bundle of all public authorities has about 1 MB. */
+    private static final int LARGEST_TLS_FILE = 16 << 20;
+
     private static final Pattern PARAMETER_NAME = Pattern.compile("[A-Za-z][A-Za-z_]{0,40}");
     private static final Pattern NUMERIC_ADDRESS =
             Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9A-Fa-f:.]*:[^,/]*");
@@ -215,7 +219,19 @@ final class LibpqToDriver {
         }
     }
 
+    /** The driver would read such a file for minutes, or until the heap is full. */
+    private void refuseHuge(String name) {
+        Setting file = settings.get(name);
+        if (file != null && new File(file.value()).length() > LARGEST_TLS_FILE) {
+            throw new IllegalArgumentException(file.origin() + " names the file " + file.value() + " as " + name
+                    + ", which has more than " + LARGEST_TLS_FILE + " bytes. Name another file.");
+        }
+    }
+
     private void encryption() {
+        if (!settings.value("sslmode").equals("disable")) {
+            List.of("sslcert", "sslkey", "sslrootcert").forEach(this::refuseHuge);
+        }
         String authorities = settings.value("sslrootcert");
         boolean ofSystem = authorities.equals("system");
         // A custom SSL factory gets the certificate's settings, and may use them.
