@@ -62,7 +62,7 @@ public final class ChangeHook {
     private final Launch launch;
     private final Narrator narrator;
     /** A script is repeated only until the next change. */
-    private final AtomicReference<Change> latest = new AtomicReference<>(new Change(Map.of(), null));
+    private final AtomicReference<@Nullable Change> latest = new AtomicReference<>();
     /** Runs the scripts one after the other. */
     private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
         Thread made = new Thread(work, "highlander-on-change");
@@ -103,7 +103,7 @@ public final class ChangeHook {
 
     private void reportStartAgain() {
         Change last = latest.get();
-        if (last.started != null) {
+        if (last != null && last.started != null) {
             Change again =
                     new Change(variables(last.started, Map.of(CHANGE, "started", REASON, "conflict")), last.started);
             if (latest.compareAndSet(last, again)) {
