@@ -322,11 +322,13 @@ class PostgresRunTest {
     @Test
     @Tag("thorough")
     void without_a_ledger_a_drain_ends_with_the_process_and_says_so() throws Exception {
-        shell("node-a", UNTIL_TERM).awaitOut("up");
+        Wrapper node = shell("node-a", UNTIL_TERM);
+        node.awaitOut("up");
 
         Wrapper drain = ask(last -> !last.out().isEmpty(), "drain", "node-a");
         assertThat(drain.out()).containsExactly("node-a is drained.");
-        assertThat(drain.err()).anyMatch(line -> line.contains("Nodes forget this when they restart"));
+        assertThat(drain.err()).anyMatch(line -> line.contains("The drain ends when the node restarts"));
+        node.awaitErr("was sent by the role postgres");
 
         Wrapper status = ask(last -> last.out().size() > 1, "status");
         assertThat(status.out()).last().asString().startsWith("The node node-a is drained since ");
