@@ -68,6 +68,10 @@
                 <param>dev.highlander.internal.singleton.SingletonMachine*</param>
                 <param>dev.highlander.internal.singleton.RestartPolicy</param>
                 <param>dev.highlander.internal.singleton.ProgressWatch</param>
+                <param>dev.highlander.internal.hint.StandstillMachine</param>
+                <param>dev.highlander.internal.hint.StandstillRecords</param>
+                <param>dev.highlander.internal.shared.Gossip</param>
+                <param>dev.highlander.internal.shared.Stamp</param>
                 <param>dev.highlander.supervisor.SupervisorMachine*</param>
                 <param>dev.highlander.supervisor.ChildState*</param>
                 <param>dev.highlander.supervisor.Refusals</param>
@@ -84,6 +88,10 @@
                 <param>dev.highlander.internal.singleton.SingletonMachineWalkTest</param>
                 <param>dev.highlander.internal.singleton.RestartPolicyTest</param>
                 <param>dev.highlander.internal.singleton.ProgressWatchTest</param>
+                <param>dev.highlander.internal.hint.StandstillMachineTest</param>
+                <param>dev.highlander.internal.hint.StandstillSimulationTest</param>
+                <param>dev.highlander.internal.shared.GossipTest</param>
+                <param>dev.highlander.internal.shared.RecordStoreTest</param>
                 <param>dev.highlander.supervisor.SupervisorMachineTest</param>
                 <param>dev.highlander.supervisor.SupervisorMachineOddEndsTest</param>
                 <param>dev.highlander.supervisor.BackoffInATreeTest</param>

@@ -48,7 +48,7 @@ class ArchitectureTest {
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
-            + "|internal\\.hint\\.((Location|Move|Placement|Request|Standstill)Machine|RollCall)"
+            + "|internal\\.hint\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|RollCall)"
             + "|internal\\.shared\\.Gossip"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";

@@ -117,7 +117,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
         }
         SharedRecord record = kept.orElseGet(() -> new SharedRecord(
                 subject.id(),
-                new Stamp(0, first.highestVersion() + 1, UUID.randomUUID().toString()),
+                Stamp.above(first.highestVersion(), 0, UUID.randomUUID().toString()),
                 StandstillMessage.write(change(before, false))));
 
         List<String> messages = new ArrayList<>(List.of(record.text()));

@@ -1,14 +1,10 @@
 package dev.highlander.internal.hint;
 
-import dev.highlander.Standstill;
-import dev.highlander.Standstill.Kind;
-import dev.highlander.internal.hint.StandstillMessage.Begin;
 import dev.highlander.internal.hint.StandstillMessage.Change;
 import dev.highlander.internal.hint.StandstillMessage.End;
 import dev.highlander.internal.hint.StandstillMessage.Present;
 import dev.highlander.internal.hint.StandstillMessage.Roll;
 import dev.highlander.internal.hint.StandstillMessage.Standstills;
-import dev.highlander.internal.hint.StandstillMessage.Subject;
 import dev.highlander.internal.shared.Gossip;
 import dev.highlander.internal.shared.GossipMessage;
 import dev.highlander.internal.shared.MessageCodec;
@@ -16,33 +12,32 @@ import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.time.Time;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * Decides which drains and pauses one node obeys. Texts, notes and the time go in, actions come out. There are no threads, no
- * I/O and no clock.
+ * I/O and no clock. This class decides when to read and to speak; {@link StandstillRecords} decides which request wins.
  *
  * <ul>
- *   <li>The store is the truth. The node reads it every {@link #READ_NANOS}, and before it acts on a request or answers a
- *       question. So a stored request takes effect even if its text is lost, and a late text changes nothing.
- *   <li>A request that is not stored becomes a record of the {@link Gossip}. It ends when a newer request is stored.
- *   <li>A drain that is not stored binds only the processes that hear it from the asker. So it ends with them.
- *   <li>While the store can't be read, its last content stays in force. The node then also believes texts about stored requests.
- *   <li>A text of 0.2.0 has no stamp. It counts as the latest request when it is first heard, and its repetitions are ignored.
+ *   <li>The node reads the store every {@link #READ_NANOS}. So a stored request takes effect even if its text is lost.
+ *   <li>The node also reads before it acts on a request or answers a question. So a late text changes nothing.
+ *   <li>A read that hangs counts as failed. After a failed read, the last content of the store stays in force.
+ *   <li>Without a store, a node that has connected asks the others for their pauses before it starts a child.
+ *   <li>Nodes of 0.2.0 take no part in the gossip. When one lists its standstills, a starting node learns its pauses, and all
+ *       nodes repeat the ends that it has missed.
  * </ul>
+ *
+ * <p>This class is not final, so that tests can drop each rule.
  */
-final class StandstillMachine {
+class StandstillMachine {
     static final long READ_NANOS = 10_000_000_000L;
     /** A read that takes longer counts as failed, so that requests do not wait for it. */
-    static final long LONGEST_READ_NANOS = 20_000_000_000L;
+    static final long LONGEST_READ_NANOS = 10_000_000_000L;
 
-    private static final int MOST_SEEN = 1000;
     private static final long NEVER = Long.MAX_VALUE;
 
     /** An order to the runner. */
@@ -59,26 +54,20 @@ final class StandstillMachine {
     /** A request or a question, with the stamp of its text. */
     private record Heard(StandstillMessage message, Stamp stamp) {}
 
-    private final List<String> names;
+    private final StandstillRecords records;
+    private final Gossip gossip;
     private final boolean hasNotes;
     private final long answerNanos;
-    private final Gossip gossip;
 
-    private final Map<String, SharedRecord> stored = new HashMap<>();
-    private KnownStandstills kept = KnownStandstills.NONE;
+    /** Messages that wait for the next read. */
+    private final Set<Heard> unread = new LinkedHashSet<>();
+    /** Messages that wait for the end of the present read. */
+    private final List<Heard> reading = new ArrayList<>();
+    /** The records that claimed to be stored when the present read began. */
+    private List<SharedRecord> claims = List.of();
+
     private boolean hasStore;
     private String trouble = "";
-    /** Stored standstills that this node has heard of but could not read, by id. */
-    private final Map<String, Standstill> hearsay = new HashMap<>();
-    /** The drains of this process that are not stored, by id. */
-    private final Map<String, Standstill> drains = new HashMap<>();
-    /** The latest requests that this node has acted on, or has learnt from other nodes. */
-    private final Set<Change> seen = new LinkedHashSet<>();
-
-    /** Messages that wait for the next read, and messages that wait for the end of the present one. */
-    private final Set<Heard> unread = new LinkedHashSet<>();
-
-    private final List<Heard> reading = new ArrayList<>();
     private long reads;
     private long readFailsAt = NEVER;
     private long readAt = NEVER;
@@ -91,12 +80,14 @@ final class StandstillMachine {
      * @param answerNanos how long a start may wait for the records of other nodes
      */
     StandstillMachine(String id, List<String> names, boolean hasNotes, long answerNanos) {
-        this.names = names;
+        this(new StandstillRecords(names, new Gossip(id, StandstillRecords::isSpent)), hasNotes, answerNanos);
+    }
+
+    StandstillMachine(StandstillRecords records, boolean hasNotes, long answerNanos) {
+        this.records = records;
+        this.gossip = records.gossip();
         this.hasNotes = hasNotes;
         this.answerNanos = answerNanos;
-        this.gossip = new Gossip(
-                id,
-                record -> begun(record).filter(what -> what.kind() == Kind.KEY).isEmpty());
     }
 
     /** The node has connected, for the first time or after an outage. */
@@ -124,9 +115,10 @@ final class StandstillMachine {
     List<Action> hear(String text, long now) {
         List<GossipMessage> gossiped = GossipMessage.parse(text);
         for (GossipMessage each : gossiped) {
-            gossip.hear(each, now);
             if (each instanceof GossipMessage.Copy copy) {
-                Change.in(copy.record()).ifPresent(this::isNew);
+                records.copy(copy.record(), now);
+            } else if (each instanceof GossipMessage.Digest digest) {
+                gossip.hear(digest, now);
             }
         }
         if (!gossiped.isEmpty()) {
@@ -135,7 +127,10 @@ final class StandstillMachine {
         Stamp stamp = SharedRecord.of("", text).stamp();
         for (StandstillMessage each : StandstillMessage.parse(text)) {
             if (each instanceof Present present) {
-                compare(present.what(), now);
+                records.endOf(present.what()).ifPresent(end -> out.add(new Action.Say(end.text())));
+                if (!isInformed(now)) {
+                    records.learn(present.what(), now);
+                }
             } else if (each instanceof Change || each instanceof Roll || each instanceof Standstills) {
                 unread.add(new Heard(each, stamp));
             }
@@ -144,47 +139,21 @@ final class StandstillMachine {
     }
 
     /** Takes the content of the store. Reads arrive in their order. */
-    List<Action> read(List<SharedRecord> records, long now) {
-        store(records);
-        hasStore = true;
-        trouble = "";
-        hearsay.clear();
+    List<Action> read(List<SharedRecord> stored, long now) {
+        records.store(stored);
+        hasStore |= !stored.isEmpty(); // a service without a table for notes also reports an empty content
         return tick(now);
-    }
-
-    private void store(List<SharedRecord> records) {
-        stored.clear();
-        records.forEach(each -> stored.put(each.name(), each));
-        kept = KnownStandstills.in(records);
-    }
-
-    /**
-     * Ends the requests that are not stored, and that a stored one has replaced. All nodes make the same stamp for such an end,
-     * and any later request has a higher one.
-     */
-    private void endReplaced(long now) {
-        for (SharedRecord unstored : gossip.all()) {
-            SharedRecord other = stored.get(unstored.name());
-            Stamp stamp = unstored.stamp();
-            if (other != null
-                    && (kept.byId().containsKey(other.name()) || other.stamp().version() >= stamp.version())) {
-                begun(unstored)
-                        .ifPresent(what -> gossip.offer(
-                                record(
-                                        new End(Subject.of(what), what.since(), "a stored request"),
-                                        new Stamp(stamp.token(), stamp.version(), stamp.id() + "~")),
-                                now));
-            }
-        }
     }
 
     /** A {@link Action.Load} has succeeded. If there is a store, {@link #read} has been called with its content. */
     List<Action> loaded(long number, boolean isThere, long now) {
         if (number == reads && readFailsAt != NEVER) {
-            if (!isThere) {
-                store(List.of());
-            }
             hasStore = isThere;
+            if (isThere) {
+                records.refute(claims, now);
+            } else {
+                records.store(List.of());
+            }
             endRead("", now);
         }
         return tick(now);
@@ -203,19 +172,10 @@ final class StandstillMachine {
             endRead("The lock service does not answer.", now);
         }
         if (readFailsAt == NEVER && (now >= readAt || !unread.isEmpty())) {
-            reading.addAll(unread);
-            unread.clear();
-            readAt = hasNotes ? Time.plus(now, READ_NANOS) : NEVER;
-            if (hasNotes) {
-                readFailsAt = Time.plus(now, LONGEST_READ_NANOS);
-                out.add(new Action.Load(++reads));
-            } else {
-                endRead("", now);
-            }
+            beginRead(now);
         }
-        endReplaced(now);
+        records.reconcile(now);
         say(gossip.tick(now));
-        drains.keySet().removeIf(this::hasEnded);
         List<Action> actions = out;
         out = new ArrayList<>();
         return actions;
@@ -227,16 +187,38 @@ final class StandstillMachine {
         return Math.min(Math.min(read, gossip.wakeAt()), isInformed(now) ? NEVER : startsAt);
     }
 
+    private void beginRead(long now) {
+        reading.addAll(unread);
+        unread.clear();
+        if (hasNotes) {
+            claims = records.claims();
+            readAt = nextRead(now);
+            readFailsAt = endOfPatience(now);
+            out.add(new Action.Load(++reads));
+        } else {
+            readAt = NEVER;
+            endRead("", now);
+        }
+    }
+
+    long nextRead(long now) {
+        return Time.plus(now, READ_NANOS);
+    }
+
+    long endOfPatience(long now) {
+        return Time.plus(now, LONGEST_READ_NANOS);
+    }
+
     private void endRead(String failure, long now) {
         readFailsAt = NEVER;
         trouble = failure;
-        if (joins && !hasStore && failure.isEmpty() && answerNanos > 0) {
+        if (joins && !hasStore && answerNanos > 0) {
             gossip.join(now, answerNanos);
         }
-        joins = joins && !failure.isEmpty();
+        joins = false;
         for (Heard each : reading) {
             if (each.message instanceof Change change) {
-                obey(change, each.stamp, now);
+                records.hear(change, each.stamp, canRead(), now);
             }
             if (!(each.message instanceof Change) || each.stamp.equals(Stamp.NONE)) {
                 out.add(new Action.Answer(each.message));
@@ -245,89 +227,28 @@ final class StandstillMachine {
         reading.clear();
     }
 
-    private void obey(Change change, Stamp stamp, long now) {
-        String id = change.subject().id();
-        boolean isNew = isNew(change);
-        boolean hasRead = hasStore && trouble.isEmpty();
-        if (change instanceof Begin begin && begin.what().lasting()) {
-            if (!hasRead && isNew) {
-                hearsay.put(id, passing(begin.what()));
-            }
-            return;
-        }
-        if (change instanceof End && isNew) {
-            hearsay.remove(id);
-        }
-        Optional<SharedRecord> known = gossip.get(id);
-        if (change instanceof End && hasStore && known.isEmpty()) {
-            return; // nothing is left to end, and nodes without records send no digests
-        }
-        SharedRecord record = record(change, stamp);
-        if (stamp.equals(Stamp.NONE)) {
-            record = isNew ? record(change, stampOf(change, highestVersion() + 1)) : known.orElse(record);
-        }
-        if (gossip.offer(record, now)
-                && change instanceof Begin begin
-                && begun(record).isPresent()
-                && isMine(begin.what())) {
-            drains.put(id, begin.what());
-        }
-    }
-
-    /** Compares with a standstill that another node obeys. That node may be of 0.2.0, which takes no part in the gossip. */
-    private void compare(Standstill what, long now) {
-        Begin begin = new Begin(what);
-        Optional<SharedRecord> known = gossip.get(begin.subject().id());
-        if (known.isPresent() && begun(known.get()).isEmpty() && seen.contains(begin)) {
-            out.add(new Action.Say(known.get().text())); // it has missed the end
-        } else if (known.isEmpty() && what.kind() == Kind.KEY && !what.lasting() && !isInformed(now)) {
-            isNew(begin);
-            gossip.offer(record(begin, stampOf(begin, 0)), now);
-        }
-    }
-
-    private boolean isNew(Change change) {
-        boolean isNew = seen.add(change);
-        if (seen.size() > MOST_SEEN) {
-            seen.remove(seen.iterator().next());
-        }
-        return isNew;
-    }
-
-    private boolean isMine(Standstill what) {
-        return what.kind() == Kind.NODE && names.contains(what.name());
-    }
-
-    private boolean hasEnded(String id) {
-        return gossip.get(id).filter(record -> begun(record).isEmpty()).isPresent();
+    private boolean canRead() {
+        return hasStore && trouble.isEmpty();
     }
 
     /** The standstills that this node obeys now, and the stored drains of other nodes. */
     KnownStandstills standstills() {
-        Map<String, Standstill> all = new HashMap<>(hearsay);
-        all.putAll(drains);
-        for (SharedRecord record : gossip.all()) {
-            begun(record)
-                    .filter(what -> what.kind() == Kind.KEY)
-                    .ifPresent(what -> all.put(record.name(), passing(what)));
-        }
-        all.putAll(kept.byId());
-        return new KnownStandstills(all, kept.unreadable());
+        return records.inForce(canRead());
     }
 
-    /** Returns who has ended the standstill with this id, if that is known. */
+    /** Returns who has ended the standstill with this id, if that is known. An asker of 0.2.0 is named only in its text. */
     Optional<String> ender(String id) {
-        Stream<Change> records = Stream.concat(Optional.ofNullable(stored.get(id)).stream(), gossip.get(id).stream())
-                .flatMap(record -> Change.in(record).stream());
-        return Stream.concat(reading.stream().map(Heard::message), records)
-                .flatMap(each -> each instanceof End end && end.subject().id().equals(id)
-                        ? Stream.of(end.asker())
-                        : Stream.empty())
-                .findFirst();
+        return reading.stream()
+                .flatMap(each ->
+                        each.message instanceof End end && end.subject().id().equals(id)
+                                ? Stream.of(end.asker())
+                                : Stream.empty())
+                .findFirst()
+                .or(() -> records.ender(id));
     }
 
     long highestVersion() {
-        return Math.max(SharedRecord.highestVersion(stored.values()), SharedRecord.highestVersion(gossip.all()));
+        return records.highestVersion();
     }
 
     /** Why the latest read has failed; empty if it has not. */
@@ -337,7 +258,7 @@ final class StandstillMachine {
 
     /** Whether this node has records that exist only in the memory of nodes. */
     boolean remembers() {
-        return !gossip.all().isEmpty() || !hearsay.isEmpty();
+        return !records.remembered().isEmpty();
     }
 
     private void say(List<GossipMessage> messages) {
@@ -348,22 +269,5 @@ final class StandstillMachine {
             all.add(GossipMessage.write(each) + (asks ? ";" + StandstillMessage.write(new Standstills()) : ""));
         }
         MessageCodec.texts(all).forEach(text -> out.add(new Action.Say(text)));
-    }
-
-    private static SharedRecord record(Change change, Stamp stamp) {
-        return new SharedRecord(change.subject().id(), stamp, StandstillMessage.write(change));
-    }
-
-    /** Makes a stamp for a request of 0.2.0. All nodes give it the same id. */
-    private static Stamp stampOf(Change change, long version) {
-        return new Stamp(0, version, SharedRecord.nameOf(StandstillMessage.write(change)));
-    }
-
-    private static Optional<Standstill> begun(SharedRecord record) {
-        return Change.in(record).filter(Begin.class::isInstance).map(begin -> ((Begin) begin).what());
-    }
-
-    private static Standstill passing(Standstill what) {
-        return new Standstill(what.kind(), what.name(), what.asker(), what.since(), false);
     }
 }

@@ -22,18 +22,29 @@ import java.util.function.Predicate;
  *   <li>Of two records with one name, the later stamp wins. So messages may be doubled and reordered.
  *   <li>A node that hears a digest other than its own sends all its records. Each node delays its answer differently, and drops
  *       it if a node with the same records is faster.
- *   <li>A node sends its digest every {@link #ROUND_NANOS}, so messages may be lost. It leaves a round out if another node has
- *       sent the same digest, or if no node seems to have a record. Nodes that agree thus cost about one text a round in all.
- *   <li>A node that has connected is not {@linkplain #isInformed() informed} until it has the records of a node that was.
+ *   <li>A node sends its digest every {@link #ROUND_NANOS}, so messages may be lost. It stays silent while a node with a lower id
+ *       sends the same digest, or while no node seems to have a record. Nodes that agree thus cost one text a round in all.
+ *   <li>A node that has connected asks until it has the records of a node that was {@linkplain #isInformed() informed}. That node
+ *       may have missed a record, so the slower answers are awaited too.
+ *   <li>A version far above all known ones is refused. Otherwise one forged text could leave no version for later writes.
  * </ul>
+ *
+ * <p>This class is not final, so that tests can drop each rule.
  */
-public final class Gossip {
+public class Gossip {
     public static final long ROUND_NANOS = 5_000_000_000L;
     /** The most spent records that are kept. They must outlive every copy of the records that they replaced. */
     public static final int MOST_SPENT = 200;
 
     private static final long JOIN_AGAIN_NANOS = 250_000_000L;
+    /** A silent node waits this much longer than a round, because the next digest may be slow. */
+    private static final long SLACK_NANOS = 1_000_000_000L;
+
+    /** Nodes often ask at the same moment. One answer serves all questions that arrive within this time. */
+    private static final long GATHER_NANOS = 10_000_000L;
+
     private static final int LONGEST_DELAY_NANOS = 100_000_000;
+    private static final long LONGEST_LEAP = 1L << 32;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final String id;
@@ -41,9 +52,8 @@ public final class Gossip {
     /** Sorted, so that equal records give equal digests. */
     private final Map<String, SharedRecord> records = new TreeMap<>();
 
+    private long credibleVersion = LONGEST_LEAP;
     private long compareAt = NEVER;
-    private boolean heardSame;
-    private boolean heardOther;
     private long answerAt = NEVER;
     private boolean answersWithRecords;
     private long joinAt = NEVER;
@@ -71,8 +81,11 @@ public final class Gossip {
     /** Keeps {@code record} unless a later one of its name is known. Returns whether it is the latest. */
     public boolean offer(SharedRecord record, long now) {
         SharedRecord known = records.get(record.name());
-        if (known != null && !record.stamp().isAfter(known.stamp())) {
+        if (known != null && !replaces(record, known)) {
             return record.stamp().equals(known.stamp());
+        }
+        if (!isCredible(record.stamp().version())) {
+            return false;
         }
         if (GossipMessage.write(new Copy(record)).length() > Messages.MAX_LENGTH) {
             return false; // it could never be passed on
@@ -83,6 +96,17 @@ public final class Gossip {
         }
         compareSoon(now);
         return true;
+    }
+
+    boolean replaces(SharedRecord record, SharedRecord known) {
+        return record.stamp().isAfter(known.stamp());
+    }
+
+    /** Each refusal raises the limit by one leap, so a version that other nodes have accepted is accepted here in the end. */
+    boolean isCredible(long version) {
+        boolean credible = version <= credibleVersion;
+        credibleVersion = Math.max(credibleVersion, Math.min(version, credibleVersion) + LONGEST_LEAP);
+        return credible;
     }
 
     /** Returns the oldest spent records beyond {@link #MOST_SPENT}. All nodes choose the same ones. */
@@ -97,7 +121,16 @@ public final class Gossip {
     }
 
     private void compareSoon(long now) {
-        compareAt = Math.min(compareAt, Time.plus(now, ROUND_NANOS));
+        compareAt = Math.min(compareAt, after(now, ROUND_NANOS));
+    }
+
+    private void beginRound(long now, long nanos) {
+        compareAt = records.isEmpty() ? NEVER : after(now, nanos);
+    }
+
+    /** Adds this node's own delay. Without it, all nodes that have heard one text would speak at the same moment. */
+    long after(long now, long nanos) {
+        return Time.plus(now, nanos + Math.floorMod(id.hashCode(), LONGEST_DELAY_NANOS));
     }
 
     /** Asks for the records of other nodes, and repeats that until one has answered or {@code patience} has passed. */
@@ -113,33 +146,29 @@ public final class Gossip {
     }
 
     /** Call {@link #tick} afterwards. */
-    public void hear(GossipMessage message, long now) {
-        if (message instanceof Copy copy) {
-            offer(copy.record(), now);
-        } else if (message instanceof Digest digest && !digest.sender().equals(id)) {
-            compare(digest, now);
-        }
-    }
-
-    private void compare(Digest digest, long now) {
-        boolean same = digest.hash().equals(hash());
-        if (digest.purpose() == Purpose.ANSWERS) {
-            if (same) {
-                endJoin();
-                answerAt = NEVER;
-                answersWithRecords = false;
-            }
+    public void hear(Digest digest, long now) {
+        if (digest.sender().equals(id)) {
             return;
         }
-        if (same) {
-            heardSame = true;
+        Purpose purpose = digest.purpose();
+        if (!digest.hash().equals(hash())) {
+            if (purpose != Purpose.ANSWERS) {
+                answersWithRecords = true;
+                answerAt = Math.min(answerAt, after(now, GATHER_NANOS));
+                compareSoon(now); // the sender may have more, and sends it when it hears this node's digest
+            }
+        } else if (purpose == Purpose.COMPARES) {
+            if (digest.sender().compareTo(id) < 0) {
+                beginRound(now, ROUND_NANOS + SLACK_NANOS);
+            }
+        } else if (purpose == Purpose.JOINS) {
+            answerAt = Math.min(answerAt, after(now, GATHER_NANOS));
+            joinAt = joinAt == NEVER ? NEVER : after(now, JOIN_AGAIN_NANOS); // all nodes hear the answer
         } else {
-            heardOther = true; // the sender may have more, and sends it when it hears this node's digest
-            answersWithRecords = true;
-            compareSoon(now);
-        }
-        if (!same || digest.purpose() == Purpose.JOINS) {
-            answerAt = Math.min(answerAt, Time.plus(now, Math.floorMod(id.hashCode(), LONGEST_DELAY_NANOS)));
+            answerAt = NEVER;
+            answersWithRecords = false;
+            joinAt = NEVER;
+            joinedAt = joinedAt == NEVER ? NEVER : Math.min(joinedAt, Time.plus(now, lingerNanos()));
         }
     }
 
@@ -150,26 +179,22 @@ public final class Gossip {
             if (answersWithRecords) {
                 records.values().forEach(each -> due.add(new Copy(each)));
             }
-            if (wasInformed) {
+            if (mayInform()) {
                 due.add(digest(Purpose.ANSWERS));
             }
             answerAt = NEVER;
             answersWithRecords = false;
         }
         if (now >= joinAt) {
-            joinAt = Time.plus(now, JOIN_AGAIN_NANOS);
+            joinAt = after(now, JOIN_AGAIN_NANOS);
             due.add(digest(Purpose.JOINS));
         }
         if (now >= joinedAt) {
             endJoin();
         }
         if (now >= compareAt) {
-            if (heardOther || !heardSame) {
-                due.add(digest(Purpose.COMPARES));
-            }
-            heardSame = false;
-            heardOther = false;
-            compareAt = records.isEmpty() ? NEVER : Time.plus(now, ROUND_NANOS);
+            due.add(digest(Purpose.COMPARES));
+            beginRound(now, ROUND_NANOS);
         }
         return due;
     }
@@ -177,6 +202,15 @@ public final class Gossip {
     /** The time of the next {@link #tick}. */
     public long wakeAt() {
         return Math.min(Math.min(answerAt, compareAt), Math.min(joinAt, joinedAt));
+    }
+
+    boolean mayInform() {
+        return wasInformed;
+    }
+
+    /** How long a joining node goes on listening after the first answer. */
+    long lingerNanos() {
+        return 2L * LONGEST_DELAY_NANOS;
     }
 
     private void endJoin() {
@@ -190,7 +224,7 @@ public final class Gossip {
         return new Digest(id, purpose, hash());
     }
 
-    private String hash() {
+    String hash() {
         StringBuilder all = new StringBuilder();
         for (SharedRecord each : records.values()) {
             all.append(new SharedRecord("", each.stamp(), each.name()).text()).append(';');

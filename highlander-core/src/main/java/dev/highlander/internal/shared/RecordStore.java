@@ -12,9 +12,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Keeps records as the notes of a lock service. Each write compares the note first, so versions rise even if writers race.
+ * Keeps records as the notes of a lock service. Each write compares the note first, so its versions rise even if writers race.
  *
  * <p>All methods block. They throw {@link LocksUnavailableException} if the notes can't be read or written.
  */
@@ -23,9 +24,16 @@ public final class RecordStore {
     private static final int MOST_ATTEMPTS = 50;
 
     private final Notes notes;
+    private final Supplier<String> ids;
 
     public RecordStore(Notes notes) {
+        this(notes, () -> UUID.randomUUID().toString());
+    }
+
+    /** {@code ids} makes the id of each write. */
+    public RecordStore(Notes notes, Supplier<String> ids) {
         this.notes = notes;
+        this.ids = ids;
     }
 
     public static List<SharedRecord> recordsIn(Map<String, String> notes) {
@@ -49,15 +57,15 @@ public final class RecordStore {
      */
     public Optional<SharedRecord> write(String name, String content, long token, long known)
             throws InterruptedException {
-        String id = UUID.randomUUID().toString();
+        String id = ids.get();
         for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
             Map<String, String> all = read().orElseThrow(UnsupportedOperationException::new);
             String expected = all.getOrDefault(name, "");
             if (SharedRecord.of(name, expected).stamp().token() > token) {
                 return Optional.empty();
             }
-            long version = Math.max(known, SharedRecord.highestVersion(recordsIn(all))) + 1;
-            SharedRecord next = new SharedRecord(name, new Stamp(token, version, id), content);
+            long version = Math.max(known, SharedRecord.highestVersion(recordsIn(all)));
+            SharedRecord next = new SharedRecord(name, Stamp.above(version, token, id), content);
             if (await(notes.replace(name, expected, next.text()))) {
                 return Optional.of(next);
             }

@@ -14,7 +14,6 @@ public record Stamp(long token, long version, String id) implements Comparable<S
     /** The stamp of a note or text of 0.2.0, which has none. It precedes all others. */
     public static final Stamp NONE = new Stamp(0, 0, "");
 
-    /** Leaves room to count on, even after a forged text. */
     private static final long HIGHEST_VERSION = Long.MAX_VALUE / 2;
 
     private static final Comparator<Stamp> ORDER = Comparator.comparingLong(Stamp::token)
@@ -25,6 +24,11 @@ public record Stamp(long token, long version, String id) implements Comparable<S
         if (token < 0 || version < 0 || version > HIGHEST_VERSION) {
             throw new IllegalArgumentException("The version " + version + " of token " + token + " is out of range.");
         }
+    }
+
+    /** Returns the stamp of a write whose writer knows {@code version}. The count stops at its limit, so that no write fails. */
+    public static Stamp above(long version, long token, String id) {
+        return new Stamp(token, Math.min(Math.max(version, 0), HIGHEST_VERSION - 1) + 1, id);
     }
 
     @Override
