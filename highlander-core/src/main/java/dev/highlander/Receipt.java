@@ -25,7 +25,7 @@ public record Receipt(
     public enum Outcome {
         /** The request has had its effect, or is stored for nodes that are not running. */
         DONE,
-        /** No node, stored term or earlier request has this name. Nothing was changed. See {@link Request#force()}. */
+        /** No node, stored term or earlier request has this name. Nothing was changed; {@link Request#force()} would help. */
         UNKNOWN_NAME,
         /** The request has not had its effect, and waiting will not change that. */
         NOT_DONE,

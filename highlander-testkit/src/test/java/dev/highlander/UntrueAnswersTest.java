@@ -7,7 +7,9 @@ import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Node;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -63,6 +65,26 @@ class UntrueAnswersTest extends NodesOfOneMachine {
         assertThat(undrain.outcome()).isEqualTo(Outcome.NOT_DONE);
         assertThat(undrain.message()).contains("under the name " + machine + ".");
         assertThat(relay.standstill()).isPresent();
+    }
+
+    @Test
+    void a_step_down_waits_for_the_stop_and_warns_if_no_other_node_waits() throws Exception {
+        Highlander a = node("a");
+        AtomicBoolean hasStopped = new AtomicBoolean();
+        Singleton relay = a.start(ChildSpec.service("relay", () -> () -> {
+                    // The child ends only after a whole exchange with the nodes.
+                    assertThat(a.status().keys()).hasSize(1);
+                    hasStopped.set(true);
+                })
+                .shutdown(Shutdown.forEver()));
+        assertThat(relay.awaitRunning(PATIENCE)).isTrue();
+
+        Receipt stepDown = a.request(Request.stepDown("relay"));
+
+        assertThat(hasStopped).isTrue();
+        assertThat(stepDown.succeeded()).isTrue();
+        assertThat(stepDown.warnings()).anyMatch(warning -> warning.startsWith("No other node waits for relay"));
+        assertThat(a.request(Request.stepDown("relay")).message()).contains("after a step-down");
     }
 
     @Test

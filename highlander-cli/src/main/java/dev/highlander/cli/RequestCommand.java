@@ -4,6 +4,7 @@ import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.place.Place;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Node;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,15 @@ abstract class RequestCommand extends PlaceCommand {
             throw FailedException.usage(e);
         }
         String asker = System.getProperty("user.name") + " on " + Node.here().lastingName();
-        Receipt receipt = place().request(request, asker);
+        Place place = place();
+        Receipt receipt = place.request(request, asker);
         if (receipt.succeeded()) {
             out.println(receipt.message());
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
-            tell("ERROR", receipt.message() + " Give --force if the name is right.");
+            tell(
+                    "ERROR",
+                    receipt.message() + " Give --force if the name and the place are right. Asked: " + place
+                            + ", in the namespace " + where.namespace().name());
         } else {
             tell("ERROR", receipt.message());
         }

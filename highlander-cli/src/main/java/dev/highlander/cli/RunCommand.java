@@ -189,6 +189,6 @@ final class RunCommand extends PlaceCommand {
         if (server != null) {
             run.answerAt(server, where.namespace());
         }
-        return run.run(how.connectTimeout());
+        return run.run(how.connectTimeout(place));
     }
 }

@@ -110,7 +110,7 @@ final class StatusCommand extends PlaceCommand {
     }
 
     private String nobody() {
-        return "no node holds or wants " + (key == null ? "a key" : "the key " + key) + " in the namespace "
+        return "no node holds " + (key == null ? "a key" : "the key " + key) + " in the namespace "
                 + where.namespace().name();
     }
 

@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
                     + " again after a minute.%n",
         },
         exitCodeList = {
-            "0:the node is about to stop the command",
-            "1:no node that answers holds the key, or the holder refuses",
+            "0:the node has stopped the command",
+            "1:no node that answers holds the key, or the holder refuses or did not stop within a minute",
             "64:the command line, a variable or the configuration file is wrong",
             "69:the lock service can't be asked",
             "70:a bug in highlander",

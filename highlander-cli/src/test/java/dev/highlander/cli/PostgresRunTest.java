@@ -264,7 +264,7 @@ class PostgresRunTest {
         assertThat(elsewhere.err())
                 .singleElement()
                 .asString()
-                .startsWith("highlander: no node holds or wants a key in the namespace other. Asked: Postgres at ");
+                .startsWith("highlander: no node holds a key in the namespace other. Asked: Postgres at ");
     }
 
     /** Whether both nodes have answered. */

@@ -44,8 +44,8 @@ public final class NodeOptions {
             order = 23,
             converter = Converters.OfLimit.class,
             description = "The time limit for the first connection to the lock service; 0 means no limit. Later outages"
-                    + " never end highlander. Default: 30s.")
-    private Duration connectTimeout = Duration.ofSeconds(30);
+                    + " never end highlander. Default: 30s, or 1m in a peer cluster.")
+    private @Nullable Duration connectTimeout;
 
     @Option(
             names = "--stored-requests-only",
@@ -76,7 +76,8 @@ public final class NodeOptions {
     }
 
     /** The time limit for the first connection. Zero means no limit. */
-    public Duration connectTimeout() {
-        return connectTimeout;
+    /** A peer that finds nobody waits for up to 30 s before it is connected. */
+    public Duration connectTimeout(Place place) {
+        return connectTimeout != null ? connectTimeout : Duration.ofSeconds(place.isPeerToPeer() ? 60 : 30);
     }
 }

@@ -96,7 +96,7 @@ public final class StatusWatch {
             lines.add("The lock service can be asked again.");
         }
         without(look.rows(), last.rows()).forEach(row -> lines.add(StatusText.line(row)));
-        without(keys(last), keys(look)).forEach(key -> lines.add(key + " is held and wanted by nobody"));
+        without(keys(last), keys(look)).forEach(key -> lines.add(key + " is no longer held"));
         without(look.standstills(), last.standstills()).forEach(each -> lines.add(StatusText.sentence(each)));
         String over = look.gaps().isEmpty() ? "This is over: " : "This is no longer seen: ";
         without(last.standstills(), look.standstills()).forEach(each -> lines.add(over + each));

@@ -86,7 +86,7 @@ class StatusWatchTest {
 
         rows = List.of(row("a", "n2"));
         watch.look();
-        assertThat(written()).isEqualTo(AT + " a running on n2, token 1\n" + AT + " b is held and wanted by nobody\n");
+        assertThat(written()).isEqualTo(AT + " a running on n2, token 1\n" + AT + " b is no longer held\n");
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * All that an asker has found out before it begins or ends a standstill. There is no I/O.
+ * All that an asker has found out before it sends its request. There is no I/O.
  *
  * @param self the asker's own name as a node
  * @param stored the records in the store
@@ -76,11 +76,19 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
             return true;
         }
         if (isNode()) {
-            return names().contains(request.name());
+            return names().contains(request.name()) && !isFormerProcess();
         }
         Key key = Key.parse(request.name());
         return survey.entries(key).findAny().isPresent()
                 || names().stream().anyMatch(name -> survey.directory().isListedAs(key, Key.parse(name)));
+    }
+
+    /** Whether the name is that of a process that has ended, on a machine whose nodes now have other process ids. */
+    private boolean isFormerProcess() {
+        String machine = Survey.machineOf(request.name());
+        return !machine.equals(request.name())
+                && !survey.living().contains(request.name())
+                && answers.nodes().stream().anyMatch(each -> each.machine().equals(machine));
     }
 
     /** All known names of the request's kind. */
@@ -104,21 +112,32 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
         return names;
     }
 
-    /** The receipt for a name that is not known. */
-    Receipt refusal() {
+    /** Returns a question that begins with a blank, or nothing if no other known name is like the request's. */
+    String similar() {
         Set<String> names = names();
-        List<String> lasting = names.stream() // a machine stands for all its processes
-                .filter(name ->
-                        !isNode() || name.equals(Survey.machineOf(name)) || !names.contains(Survey.machineOf(name)))
-                .toList();
-        String message = (isNode() ? "No node is called " : "No node knows the key ") + request.name()
-                + ", so nothing was changed." + Sentences.similar(request.name(), lasting);
+        names.remove(request.name());
+        return Sentences.similar(
+                request.name(),
+                names.stream() // a machine stands for all its processes
+                        .filter(name -> !isNode()
+                                || name.equals(Survey.machineOf(name))
+                                || !names.contains(Survey.machineOf(name)))
+                        .toList());
+    }
+
+    /** The receipt for a name that is not known. Without a store, forcing a drain or its end would not help. */
+    Receipt refusal(boolean hasStore) {
+        String message = isNode()
+                ? "No node that answers is called " + request.name()
+                        + ", so nothing was changed. If it exists, it is down, frozen or reconnecting."
+                : "No node that answers knows the key " + request.name() + ", so nothing was changed.";
+        Receipt.Outcome outcome = hasStore || !isNode() ? Receipt.Outcome.UNKNOWN_NAME : Receipt.Outcome.NOT_DONE;
         List<String> silent = survey.living().stream()
                 .filter(node -> !answers.names().contains(node) && !node.equals(self))
                 .toList();
         List<String> warnings = Stream.concat(survey.gap().stream(), Sentences.silence(silent).stream())
                 .toList();
-        return new Receipt(Receipt.Outcome.UNKNOWN_NAME, message, warnings, List.of(), List.of(), silent, false);
+        return new Receipt(outcome, message + similar(), warnings, List.of(), List.of(), silent, false);
     }
 
     /** The nodes whose answer to the request is worth a longer wait. */

@@ -92,7 +92,7 @@ public final class MoveHandler {
                     + DurationText.of(Duration.ofNanos(request.nanos()))
                     + (singleton.obeysOnlyStored() ? "; ignored, because the request is not stored" : "");
             singleton.report(() -> LOG.log(Level.INFO, line));
-            logSender(nodes, request.asker(), singleton);
+            logSender(nodes, request.asker() + " about " + singleton.key(), singleton);
         }
         if (singleton.obeysOnlyStored()) {
             return;
@@ -104,11 +104,11 @@ public final class MoveHandler {
         }
     }
 
-    /** Logs the login behind the text that is being heard. The name of the asker is only the asker's own word. */
-    static void logSender(Messages nodes, String asker, LocalSingleton any) {
+    /** Logs the login behind the text that is being heard. The name in {@code source} is only the asker's own word. */
+    static void logSender(Messages nodes, String source, LocalSingleton any) {
         nodes.sender()
                 .thenAccept(login -> login.ifPresent(known ->
-                        any.report(() -> LOG.log(Level.INFO, "the request of " + asker + " was sent by " + known))));
+                        any.report(() -> LOG.log(Level.INFO, "the request of " + source + " was sent by " + known))));
     }
 
     private List<LocalSingleton> of(Key key) {

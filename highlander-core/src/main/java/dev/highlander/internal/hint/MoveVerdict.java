@@ -3,23 +3,29 @@ package dev.highlander.internal.hint;
 import dev.highlander.Handover;
 import dev.highlander.Receipt;
 import dev.highlander.Receipt.Outcome;
-import dev.highlander.Request;
 import dev.highlander.internal.hint.MoveMessage.Contends;
 import dev.highlander.internal.hint.MoveMessage.Share;
 import dev.highlander.lock.Key;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts the result of a finished {@link MoveMachine} into words. */
-record MoveVerdict(Request request, Survey survey, MoveMachine machine) {
+/**
+ * Puts the result of a finished {@link MoveMachine} into words.
+ *
+ * @param stillStops whether the node that steps down had not released its key in time
+ */
+record MoveVerdict(Inquiry before, MoveMachine machine, boolean stillStops) {
     Receipt receipt() {
         Handover handover = machine.result().orElseThrow();
-        String key = request.name();
+        String key = before.request().name();
         if (handover.outcome() == Handover.Outcome.DONE) {
             String node = handover.node().orElseThrow();
-            String message =
-                    node + (request.target().isPresent() ? " has " + key : " leaves " + key + " to other nodes");
-            return new Receipt(Outcome.DONE, message + ".", warnings(), List.of(node), List.of(), List.of(), false);
+            if (stillStops) {
+                String message = node + " did not stop " + key + " within a minute.";
+                return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
+            }
+            String done = before.request().target().isPresent() ? " has " + key : " leaves " + key + " to other nodes";
+            return new Receipt(Outcome.DONE, node + done + ".", warnings(), List.of(node), List.of(), List.of(), false);
         }
         // A success may come before all nodes have answered, so only a failure knows who is silent.
         List<String> silent = machine.refuser().isPresent()
@@ -40,38 +46,49 @@ record MoveVerdict(Request request, Survey survey, MoveMachine machine) {
     }
 
     private List<String> warnings() {
-        boolean isAlone = request.target().isEmpty()
-                && survey.entries(Key.parse(request.name()))
-                        .anyMatch(entry -> entry.waiting().filter(List::isEmpty).isPresent());
+        boolean isAlone = before.request().target().isEmpty()
+                && before.answers().contenders().stream().noneMatch(each -> each.share() == Share.WAITS);
         return isAlone
-                ? List.of("No other node waits for " + request.name() + ", so it will not run for a minute.")
+                ? List.of("No other node waits for " + before.request().name() + ", so it will not run for a minute.")
                 : List.of();
     }
 
+    /** Says why the first node that claims the key does not take it. */
+    private String hindrances() {
+        return machine.answers().stream()
+                .filter(each -> !each.hindrance().isEmpty())
+                .findFirst()
+                .map(each -> " " + each.node() + " does not take it. " + each.hindrance())
+                .orElse("");
+    }
+
     private List<String> claimants() {
-        return survey.entries(Key.parse(request.name()))
+        return before.survey()
+                .entries(Key.parse(before.request().name()))
                 .flatMap(Survey::claimants)
                 .distinct()
                 .toList();
     }
 
     private String failure(Handover.Outcome why, List<String> silent) {
-        String key = request.name();
+        String key = before.request().name();
         Optional<Contends> refuser = machine.refuser();
         if (refuser.isPresent()) {
             return refuser.get().node() + " keeps " + key
-                    + ", because it obeys only requests that the lock service has stored. Drain that node instead.";
+                    + ", because it obeys only requests that the lock service has stored. Drain that node if drains are stored, or else stop it.";
         }
         if (machine.answers().isEmpty() && silent.isEmpty()) {
-            List<String> keys =
-                    survey.keys().stream().map(entry -> entry.key().toString()).toList();
+            List<String> keys = before.survey().keys().stream()
+                    .map(entry -> entry.key().toString())
+                    .toList();
             return "No node holds the key " + key + " or waits for it." + Sentences.similar(key, keys);
         }
-        String target = request.target().orElse(null);
+        String target = before.request().target().orElse(null);
         if (target == null) {
             return why == Handover.Outcome.LATE
                     ? "The node that holds the key " + key + " did not answer the request."
-                    : "No node " + (silent.isEmpty() ? "" : "that answers ") + "holds the key " + key + ".";
+                    : "No node " + (silent.isEmpty() ? "" : "that answers ") + "holds the key " + key + "."
+                            + hindrances();
         }
         if (why == Handover.Outcome.LATE) {
             return target + " did not get the key " + key + " within a minute. The status shows who has it.";

@@ -16,6 +16,7 @@ import dev.highlander.internal.hint.StandstillMessage.Subject;
 import dev.highlander.internal.shared.RecordStore;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
+import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
@@ -87,37 +88,71 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
      * @throws LocksUnavailableException if the request can't be stored, or if no node can be asked
      */
     public Receipt request(Request request, Survey survey) throws InterruptedException {
-        if (request.action() != Request.Action.STEP_DOWN && request.action() != Request.Action.MOVE) {
-            return change(request, survey);
+        return switch (request.action()) {
+            case DRAIN, UNDRAIN, PAUSE, RESUME -> change(request, survey);
+            case STEP_DOWN, MOVE -> handOver(request, survey);
+        };
+    }
+
+    private Inquiry inquire(Request request, Survey survey, Map<String, String> stored) throws InterruptedException {
+        Optional<Subject> subject = Optional.of(Inquiry.subjectOf(request));
+        Answers answers = call(subject, Inquiry.questions(request, survey), survey, List.of(), false);
+        if (answers.cutOff() && !request.isForced()) {
+            throw new LocksUnavailableException(survey.gap().orElse(Sentences.CUT_OFF) + " Nothing was changed.", null);
         }
-        MoveMachine machine = handOver(nodes, Key.parse(request.name()), request.target(), asker, LONGEST);
+        return new Inquiry(request, self, survey, RecordStore.recordsIn(stored), answers);
+    }
+
+    private Receipt handOver(Request request, Survey survey) throws InterruptedException {
+        Inquiry before = inquire(request, survey, Map.of());
+        Key key = Key.parse(request.name());
+        MoveMachine machine = handOver(nodes, key, request.target(), asker, LONGEST);
         if (!machine.isConnected()) {
             throw new LocksUnavailableException(Sentences.CUT_OFF, null);
         }
-        return new MoveVerdict(request, survey, machine).receipt();
+        Optional<String> leaver = machine.result()
+                .orElseThrow()
+                .node()
+                .filter(node -> request.target().isEmpty());
+        return new MoveVerdict(before, machine, leaver.isPresent() && keeps(leaver.get(), before)).receipt();
+    }
+
+    /** Waits until {@code node} has stopped its child and released the key. Returns true if it has not within a minute. */
+    private static boolean keeps(String node, Inquiry before) throws InterruptedException {
+        List<Holder> term = before.survey()
+                .held(before.subject())
+                .flatMap(entry -> entry.holder().stream())
+                .filter(holder -> holder.node().equals(node))
+                .toList();
+        long end = Time.plus(Time.system().nanos(), LONGEST.toNanos());
+        while (!term.isEmpty()
+                && before.survey().isStillHeld(Key.parse(before.request().name()), term.get(0))) {
+            if (Time.system().nanos() >= end) {
+                return true;
+            }
+            TimeUnit.NANOSECONDS.sleep(MoveMachine.ROUND_NANOS / 4);
+        }
+        return false;
     }
 
     /** Asks who is there, stores the request, and then tells the nodes. The asker may die after any of these steps. */
     private Receipt change(Request request, Survey survey) throws InterruptedException {
         Optional<RecordStore> store = notes.map(RecordStore::new);
         Optional<Map<String, String>> stored = store.isPresent() ? store.get().read() : Optional.empty();
-        Subject subject = Inquiry.subjectOf(request);
-        Answers first = call(Optional.of(subject), Inquiry.questions(request, survey), survey, List.of(), false);
-        Inquiry before = new Inquiry(request, self, survey, RecordStore.recordsIn(stored.orElse(Map.of())), first);
+        Inquiry before = inquire(request, survey, stored.orElse(Map.of()));
         if (!request.isForced() && !before.isKnown()) {
-            if (first.cutOff()) {
-                throw new LocksUnavailableException(Sentences.CUT_OFF, null);
-            }
-            return before.refusal();
+            return before.refusal(stored.isPresent());
         }
 
+        Subject subject = before.subject();
+        long known = before.answers().highestVersion();
         Optional<SharedRecord> kept = Optional.empty();
         if (stored.isPresent()) {
-            kept = keep(store.orElseThrow(), stored.get(), change(before, true), first.highestVersion());
+            kept = keep(store.orElseThrow(), stored.get(), change(before, true), known);
         }
         SharedRecord record = kept.orElseGet(() -> new SharedRecord(
                 subject.id(),
-                Stamp.above(first.highestVersion(), 0, UUID.randomUUID().toString()),
+                Stamp.above(known, 0, UUID.randomUUID().toString()),
                 StandstillMessage.write(change(before, false))));
 
         List<String> messages = new ArrayList<>(List.of(record.text()));
@@ -147,7 +182,10 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
             store.prune(
                     all,
                     record -> Change.in(record).filter(End.class::isInstance).isPresent());
-            return store.write(change.subject().id(), StandstillMessage.write(change), 0, known);
+            String id = change.subject().id();
+            return Optional.of(store.write(id, StandstillMessage.write(change), 0, known)
+                    .orElseThrow(() -> new LocksUnavailableException(
+                            "The note " + id + " has a token, so no request can replace it. Delete that note.", null)));
         } catch (UnsupportedOperationException e) {
             return Optional.empty();
         }

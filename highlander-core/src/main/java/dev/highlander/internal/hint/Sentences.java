@@ -31,7 +31,7 @@ final class Sentences {
                         || each.equalsIgnoreCase(name)
                         || each.startsWith(name)
                         || name.startsWith(each))
-                .filter(each -> !each.isEmpty())
+                .filter(each -> !each.isEmpty() && !withoutNumbers(each).equals(withoutNumbers(name)))
                 .distinct()
                 .sorted(Comparator.comparingInt((String each) -> SpellingSuggestion.distance(name, each))
                         .thenComparing(each -> each))
@@ -40,10 +40,23 @@ final class Sentences {
         return near.isEmpty() ? "" : " Did you mean " + String.join(" or ", near) + "?";
     }
 
-    static Optional<String> trouble(Here answer) {
-        return answer.trouble().isEmpty()
-                ? Optional.empty()
-                : Optional.of(answer.node() + " can't read the stored requests. " + answer.trouble());
+    /** Names that differ only in a number are other machines, not typos. */
+    private static String withoutNumbers(String name) {
+        return name.replaceAll("\\d+", "0");
+    }
+
+    /** Returns a sentence for each reason why some of these nodes can't read the store. */
+    static List<String> troubles(List<Here> answers) {
+        return answers.stream()
+                .map(Here::trouble)
+                .filter(trouble -> !trouble.isEmpty())
+                .distinct()
+                .map(trouble ->
+                        list(answers.stream()
+                                        .filter(each -> each.trouble().equals(trouble))
+                                        .map(Here::node)
+                                        .toList()) + " can't read the stored requests. " + trouble)
+                .toList();
     }
 
     static Optional<String> silence(List<String> nodes) {
@@ -51,6 +64,6 @@ final class Sentences {
                 ? Optional.empty()
                 : Optional.of(
                         list(nodes) + " did not answer."
-                                + " Such a node is frozen, cut off or very busy, has no singleton, or runs an earlier version.");
+                                + " Such a node is frozen, cut off, blocked or very busy, has no singleton, or runs an earlier version.");
     }
 }

@@ -164,7 +164,8 @@ public final class StandstillRunner {
                 String asker = change instanceof Begin begin ? begin.what().asker() : ((End) change).asker();
                 concerned(change.subject()).stream()
                         .findFirst()
-                        .ifPresent(any -> MoveHandler.logSender(nodes, asker, any));
+                        .ifPresent(any -> MoveHandler.logSender(
+                                nodes, asker + " about " + change.subject().name(), any));
             }
         }
     }
@@ -174,7 +175,7 @@ public final class StandstillRunner {
         List<Runnable> due = List.of();
         KnownStandstills before;
         KnownStandstills after;
-        Map<String, String> enders = new HashMap<>();
+        Map<String, Optional<String>> enders = new HashMap<>();
         Agenda agenda;
         synchronized (this) {
             long now = locks.time().nanos();
@@ -184,7 +185,7 @@ public final class StandstillRunner {
             known = after;
             before.byId().keySet().stream()
                     .filter(each -> !after.byId().containsKey(each))
-                    .forEach(each -> enders.put(each, machine.ender(each).orElse("somebody")));
+                    .forEach(each -> enders.put(each, machine.ender(each)));
             if (machine.isInformed(now)) {
                 due = List.copyOf(starts);
                 starts.clear();
@@ -296,12 +297,15 @@ public final class StandstillRunner {
     }
 
     /** Logs each change once, not for each singleton. */
-    private void log(KnownStandstills before, KnownStandstills after, Map<String, String> enders) {
+    private void log(KnownStandstills before, KnownStandstills after, Map<String, Optional<String>> enders) {
         List<LocalSingleton> all = singletons.get();
         List<String> lines = new ArrayList<>();
         before.byId().forEach((name, what) -> {
             if (enders.containsKey(name) && concerns(what) && !isIgnored(what, all)) {
-                lines.add(enders.get(name) + " has ended this: " + what);
+                lines.add(enders.get(name)
+                                .map(asker -> asker + " has ended this: ")
+                                .orElse("this has ended, because its record is gone: ")
+                        + what);
             }
         });
         after.byId().forEach((name, what) -> {

@@ -28,11 +28,13 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
         }
         if (!defiant().isEmpty()) {
             String why = defiant().get(0).trouble();
+            String nodes = Sentences.list(names(defiant()));
             return receipt(
                     Outcome.NOT_DONE,
-                    Sentences.list(names(defiant())) + " did not obey. "
-                            + (why.isEmpty() ? "Another request has come later; the status shows it." : why)
-                            + (obeying().isEmpty() ? "" : " The other nodes obey."));
+                    why.isEmpty()
+                            ? "Another request has overruled this one on " + nodes
+                                    + ". The status shows which is in force."
+                            : nodes + " did not obey. " + why + (obeying().isEmpty() ? "" : " The other nodes obey."));
         }
         Optional<String> other = otherDrain();
         if (other.isPresent()) {
@@ -63,9 +65,9 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
     private Receipt receipt(Outcome outcome, String message) {
         List<String> warnings = new ArrayList<>(now.gap().stream().toList());
         Sentences.silence(silent()).ifPresent(warnings::add);
-        answers.nodes().stream()
+        warnings.addAll(Sentences.troubles(answers.nodes().stream()
                 .filter(each -> !defiant().contains(each))
-                .forEach(each -> Sentences.trouble(each).ifPresent(warnings::add));
+                .toList()));
         if (outcome == Outcome.DONE) {
             warnings.addAll(before.begins() ? remarksOnBeginning() : remarksOnEnd());
         }
@@ -105,14 +107,20 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
 
     /** The nodes that obey, or whose process has ended meanwhile. */
     private List<String> obeying() {
-        List<String> silent = silent();
-        Stream<String> gone = expected()
-                .filter(node -> !answers.cutOff()
-                        && !silent.contains(node)
-                        && !answers.names().contains(node));
         Stream<Here> willing =
                 answers.concerned().stream().filter(each -> !defiant().contains(each));
-        return Stream.concat(willing.map(Here::node), gone).distinct().toList();
+        return Stream.concat(willing.map(Here::node), gone().stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<String> gone() {
+        List<String> silent = silent();
+        return expected()
+                .filter(node -> !answers.cutOff()
+                        && !silent.contains(node)
+                        && !answers.names().contains(node))
+                .toList();
     }
 
     /** The nodes that say that the request is not in force. A node of 0.2.0 answers only if it obeys. */
@@ -157,12 +165,16 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
     private List<String> remarksOnBeginning() {
         List<String> remarks = new ArrayList<>();
         if (obeying().isEmpty()) {
-            remarks.add(nobody() + ". The request holds for nodes that start later.");
+            remarks.add(nobody() + ". The request holds for nodes that start later." + before.similar());
+        }
+        if (obeying().isEmpty() || !gone().isEmpty()) {
+            remarks.add((gone().isEmpty() ? "" : Sentences.list(gone()) + " has gone without confirming its stop. ")
+                    + "A node that has just lost its connection may run its child for up to a lease.");
         }
         if (!lasting) {
             remarks.add("The lock service does not store this request. "
                     + (before.isNode()
-                            ? "The drain ends when the node restarts."
+                            ? "The drain ends when the node restarts, and does not apply to processes that start later."
                             : "The pause ends when all nodes are down at the same time."));
         }
         answers.concerned().stream()
@@ -182,6 +194,9 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
 
     private List<String> remarksOnEnd() {
         List<String> remarks = new ArrayList<>();
+        if (obeying().isEmpty()) {
+            remarks.add(nobody() + "." + before.similar());
+        }
         if (!before.stood()) {
             remarks.add(name() + (before.isNode() ? " was not drained." : " was not paused."));
         }
@@ -199,7 +214,10 @@ record StandstillVerdict(Inquiry before, Answers answers, Survey now, boolean la
     }
 
     private String stored() {
-        return lasting ? " The request is stored." : "";
+        if (lasting) {
+            return " The request is stored.";
+        }
+        return before.begins() && !answers.cutOff() && !obeying().isEmpty() ? " The request stays in force." : "";
     }
 
     private String name() {

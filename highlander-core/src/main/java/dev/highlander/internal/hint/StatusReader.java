@@ -106,7 +106,15 @@ public final class StatusReader {
                         !node.equals(requester.self()) && !answers.names().contains(node))
                 .toList();
         Sentences.silence(silent).ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
-        answers.nodes().forEach(each -> Sentences.trouble(each).ifPresent(gaps::add));
+        gaps.addAll(Sentences.troubles(answers.nodes()));
+        answers.standstills().stream()
+                .filter(what -> !what.lasting())
+                .map(Subject::of)
+                .filter(subject -> !standstills.containsKey(subject.id()))
+                .flatMap(subject -> survey.holders(subject).stream())
+                .distinct()
+                .forEach(holder -> gaps.add(holder + " holds a key in spite of a request that is not stored."
+                        + " It is still stopping, has started after its drain, or obeys only stored requests."));
         return answers;
     }
 

@@ -69,6 +69,17 @@ public record Survey(KeyDirectory directory, List<Entry> keys, Roster roster, Op
                         .isPresent());
     }
 
+    /** Asks the lock service whether the term of {@code holder} still lasts. */
+    boolean isStillHeld(Key key, Holder holder) throws InterruptedException {
+        return directory.glance().stream()
+                .filter(entry -> directory.isListedAs(key, entry.key()))
+                .flatMap(entry -> entry.holder().stream())
+                .anyMatch(now -> now.node().equals(holder.node())
+                        && (now.token().isEmpty()
+                                || holder.token().isEmpty()
+                                || now.token().equals(holder.token())));
+    }
+
     List<String> holders(Subject subject) {
         return held(subject)
                 .flatMap(entry -> entry.holder().map(Holder::node).stream())

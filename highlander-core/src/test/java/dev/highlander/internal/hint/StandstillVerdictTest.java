@@ -69,7 +69,23 @@ class StandstillVerdictTest {
                 Request.drain("WEB-1"), Request.undrain("web-1:4"), Request.drain("relay"), Request.pause("gone"))) {
             assertThat(inquiry(request).isKnown()).as("%s", request).isFalse();
         }
-        assertThat(inquiry(Request.drain("web1")).refusal().message()).endsWith("Did you mean web-1?");
+        assertThat(inquiry(Request.drain("web1")).refusal(true).message()).endsWith("Did you mean web-1?");
+    }
+
+    @Test
+    void a_refusal_suggests_neither_another_machine_nor_a_useless_force() {
+        assertThat(inquiry(Request.drain("web-3")).refusal(true).message()).doesNotContain("Did you mean");
+        assertThat(inquiry(Request.drain("web-3")).refusal(false).outcome()).isEqualTo(Outcome.NOT_DONE);
+    }
+
+    @Test
+    void a_process_that_has_a_successor_on_its_machine_is_not_drained() {
+        assertThat(inquiry(Request.drain("db-7:12")).isKnown()).isTrue();
+
+        Inquiry restarted = inquiry(Request.drain("db-7:12"), here("db-7:13", Stand.APART));
+
+        assertThat(restarted.isKnown()).isFalse();
+        assertThat(restarted.refusal(true).message()).endsWith("Did you mean db-7?");
     }
 
     @Test
