@@ -196,7 +196,7 @@ public final class StandstillRunner {
                 timer = agenda.at(machine.wakeAt(now), () -> step(machine::tick));
             }
         }
-        if (!after.equals(before)) {
+        if (after.differsFrom(before)) {
             log(before, after, enders);
             singletons.get().forEach(LocalSingleton::standstillsChanged);
         }

@@ -32,7 +32,7 @@ final class SimulatedNodes {
     /** The longest time of a text or a read, without faults. */
     static final long LATENCY = 5 * MILLI;
 
-    /** What the lock service offers for notes. */
+    /** The kinds of stores that a lock service may have. */
     enum Store {
         NONE,
         TABLE_MISSING,

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * What a role can do with the ledger or a table beside it. The catalog shows this to every role, whatever its search path.
+ * A role's rights on the ledger or a table beside it. The catalog shows them to every role, whatever its search path.
  *
  * @param oid the table's OID, or 0 if it does not exist
  * @param selects whether the role may use the schema, and read at least one column
