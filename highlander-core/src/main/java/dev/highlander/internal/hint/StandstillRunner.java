@@ -78,16 +78,19 @@ public final class StandstillRunner {
     }
 
     /** Called when the first singleton opens. {@code agenda} is open until {@link #end}. */
-    public synchronized void begin(Agenda agenda) {
+    public void begin(Agenda agenda) {
+        subscribe(agenda);
+        agenda.execute(() -> become(locks.condition()));
+    }
+
+    private synchronized void subscribe(Agenda agenda) {
         decisions = agenda;
         reached = false;
-        List<Subscription> earlier = List.copyOf(subscriptions);
+        subscriptions.forEach(Subscription::close);
         subscriptions.clear();
-        earlier.forEach(Subscription::close);
         locks.messages().ifPresent(nodes -> subscriptions.add(nodes.listen(text -> hear(nodes, text))));
         locks.notes().ifPresent(notes -> subscriptions.add(notes.listen(this::read)));
         subscriptions.add(locks.listen(this::become));
-        agenda.execute(() -> become(locks.condition()));
     }
 
     /** Called when the last singleton has closed. A node that remembers requests goes on hearing, or it would miss their end. */
