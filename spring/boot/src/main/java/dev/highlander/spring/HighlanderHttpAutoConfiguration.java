@@ -16,9 +16,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.web.client.RestClient;
-import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
 import org.springframework.web.reactive.function.client.WebClient;
-import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
 
 /** Lets Spring's HTTP clients call singletons by name, if the application has these clients. */
 @AutoConfiguration(after = HighlanderAutoConfiguration.class)
@@ -49,29 +47,6 @@ public class HighlanderHttpAutoConfiguration {
     @ConditionalOnProperty("highlander.address")
     static SingletonRequestsInstaller highlanderSingletonRequestsInstaller(ObjectProvider<SingletonRequests> requests) {
         return new SingletonRequestsInstaller(requests);
-    }
-
-    /** Covers the clients of {@code @ImportHttpServices}, whose builders are not beans. Only Boot 4 has them. */
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(RestClientHttpServiceGroupConfigurer.class)
-    @ConditionalOnProperty("highlander.address")
-    static class HttpServices {
-        @Bean
-        RestClientHttpServiceGroupConfigurer highlanderHttpServices(SingletonRequestsInstaller installer) {
-            return groups -> groups.forEachClient((group, builder) -> installer.addTo(builder));
-        }
-    }
-
-    /** The counterpart of {@link HttpServices} for a {@link WebClient}. */
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(WebClientHttpServiceGroupConfigurer.class)
-    @ConditionalOnProperty("highlander.address")
-    static class ReactiveHttpServices {
-        @Bean
-        WebClientHttpServiceGroupConfigurer highlanderReactiveHttpServices(
-                ReactiveSingletonRequestsInstaller installer) {
-            return groups -> groups.forEachClient((group, builder) -> installer.addTo(builder));
-        }
     }
 
     /** Lets a {@link WebClient} call singletons by name. A separate class, because WebFlux may be absent. */
