@@ -87,7 +87,7 @@ class StepDownTest {
                 .contains("\"outcome\":\"UNKNOWN_NAME\"", "\"message\":\"No node", "\"silent\":[]");
         assertThat(http("POST", "/actuator/highlander", "{\"action\":\"resume\",\"name\":\"no-such\",\"force\":true}"))
                 .startsWith("200 ")
-                .contains("\"outcome\":\"DONE\"", "\"warnings\":[\"no-such was not paused.");
+                .contains("\"outcome\":\"DONE\"", "\"warnings\":[\"No node", "no-such was not paused.");
     }
 
     @TestConfiguration(proxyBeanMethods = false)
