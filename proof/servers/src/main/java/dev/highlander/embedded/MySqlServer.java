@@ -181,6 +181,7 @@ public final class MySqlServer implements LocalServer {
         List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL", program.toString()));
         command.addAll(
                 List.of("--no-defaults", "--user=" + System.getProperty("user.name"), "--datadir=" + dataDirectory()));
+        command.add("--tmpdir=" + directory); // a server that starts deletes all temporary tables that it finds there
         command.addAll(options);
         return command;
     }
