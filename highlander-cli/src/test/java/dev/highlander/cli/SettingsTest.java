@@ -65,7 +65,7 @@ class SettingsTest {
             Map.entry("schema", List.of("public", "a", "b")),
             Map.entry("grant-to", List.of("[]", "a", "b,c")),
             Map.entry("limit", List.of("20", "1", "2")),
-            Map.entry("connect-timeout", List.of("PT30S", "1s", "0")),
+            Map.entry("connect-timeout", List.of("null", "1s", "0")),
             Map.entry("grace", List.of("PT5S", "1s", "2s")),
             Map.entry("restart", List.of("NEVER", "always", "on-failure")),
             Map.entry("backoff", List.of("null", "1s", "2s..3s")),
