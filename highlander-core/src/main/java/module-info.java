@@ -5,6 +5,7 @@ module dev.highlander.core {
     requires static transitive org.jspecify;
 
     exports dev.highlander;
+    exports dev.highlander.job;
     exports dev.highlander.lock;
     exports dev.highlander.spi;
     exports dev.highlander.supervisor;

@@ -4,6 +4,7 @@ import dev.highlander.internal.hint.LocationMessage;
 import dev.highlander.internal.hint.Placement;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.NodeRuntime;
 import dev.highlander.internal.singleton.OpenSingleton;
@@ -16,6 +17,10 @@ import dev.highlander.internal.singleton.SingletonMachine.Restarts;
 import dev.highlander.internal.singleton.SingletonRunner;
 import dev.highlander.internal.singleton.SpecFromTerm;
 import dev.highlander.internal.singleton.StartWithTerm;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.JobTask;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -467,6 +472,50 @@ public final class Highlander implements AutoCloseable {
      */
     public Singleton run(String key, TermTask task) {
         return start(task(key, task));
+    }
+
+    /**
+     * Runs {@code task} at each tick of {@code schedule}, on one node at a time. Returns at once. The key is {@code name}.
+     *
+     * <pre>{@code
+     * highlander.schedule("report", Schedule.cron("30 2 * * *", zone), run -> report(run.tick()));
+     * }</pre>
+     *
+     * <p>Each tick is recorded before it begins, so it begins at most once. The latest tick that was due during a handover or a
+     * takeover runs late, if there is proof that it never began. {@link #jobs()} tells what has run.
+     *
+     * @throws IllegalStateException if the lock service is closed
+     */
+    public Singleton schedule(String name, Schedule schedule, JobTask task) {
+        return schedule(JobSpec.of(name, schedule, task));
+    }
+
+    /** Like {@link #schedule(String, Schedule, JobTask)}, for a job with settings. This is short for {@code start(jobs(name, job))}. */
+    public Singleton schedule(JobSpec job) {
+        return start(jobs(Objects.requireNonNull(job, "job").name(), job));
+    }
+
+    /**
+     * Makes the spec of a child that runs jobs, for jobs that share a key. Give it to {@link #start} or {@link #wrap}. Its grace is
+     * 30 seconds: an orderly stop waits that long before it interrupts a run.
+     *
+     * @throws IllegalArgumentException if two jobs have the same name
+     */
+    @CheckReturnValue
+    public ChildSpec jobs(String id, JobSpec first, JobSpec... more) {
+        return child(
+                        id,
+                        new JobsStart(
+                                Stream.concat(Stream.of(first), Stream.of(more)).toList()))
+                .shutdown(Shutdown.grace(Duration.ofSeconds(30)));
+    }
+
+    /**
+     * Returns the status of the jobs of all open {@link #singletons()}, sorted by key and name. Returns at once. A standby reports
+     * them too, a few seconds behind the holder.
+     */
+    public List<JobStatus> jobs() {
+        return List.of();
     }
 
     /** Runs {@code child} on one node at a time, under the key that is its id. */

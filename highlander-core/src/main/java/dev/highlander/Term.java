@@ -8,6 +8,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,11 @@ public interface Term {
      * can check it.
      */
     long token();
+
+    /** The token of the key's term just before this one, if the lock service is certain of it. */
+    default OptionalLong previousToken() {
+        return OptionalLong.empty();
+    }
 
     /** The beginning of the term, by the wall clock. */
     Instant since();

@@ -1,5 +1,7 @@
 package dev.highlander.lock;
 
+import java.util.OptionalLong;
+
 /** A key that this node holds. All methods may be called from any thread and return at once, without I/O. */
 public interface Hold {
     Key key();
@@ -10,6 +12,14 @@ public interface Hold {
      * @throws IllegalStateException before the hold is startable
      */
     long token();
+
+    /**
+     * The token of the key's term just before this one, once the hold is startable. Empty by default, and unless it is certain that no
+     * other term started a child in between. A job takes the word of that term that a tick never began.
+     */
+    default OptionalLong previousToken() {
+        return OptionalLong.empty();
+    }
 
     /**
      * The time at which the hold should be startable, in {@link dev.highlander.time.Time#nanos()}. Use it for a

@@ -67,6 +67,16 @@ public interface Locks extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * The store of the records of jobs. By default there is none, and nodes tell each other by {@link #messages()} what has run.
+     */
+    default JobRecords jobRecords() {
+        return JobRecords.none(new Condition.Problem(
+                "JOBS_NOT_STORED",
+                "This lock service stores no records of jobs.",
+                "Keep the keys in a database to store them."));
+    }
+
     /** Lists the holder and the standbys of each key. Empty by default, for a service that can't list its keys. */
     default Optional<KeyDirectory> keyDirectory() {
         return Optional.empty();

@@ -1,6 +1,7 @@
 package dev.highlander.spi;
 
 import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
@@ -12,6 +13,7 @@ import dev.highlander.lock.Notes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One namespace of the lock service at one URL. This object holds no resources. Its {@code toString()} names the service for
@@ -91,6 +93,16 @@ public interface LockService {
     default Optional<Map<String, String>> notes() throws InterruptedException {
         try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
             return Visitors.notes(locks);
+        }
+    }
+
+    /**
+     * Lets a visitor use the records of jobs, which are valid until {@code work} returns. A visitor uses a place that exists, even if
+     * its own settings do not ask for one or it may only read there. It makes no place.
+     */
+    default <T> T visitJobRecords(Function<JobRecords, T> work) throws InterruptedException {
+        try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
+            return work.apply(locks.jobRecords());
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,11 @@ final class HeldTerm implements Term {
     @Override
     public long token() {
         return token;
+    }
+
+    @Override
+    public OptionalLong previousToken() {
+        return hold.previousToken();
     }
 
     @Override

@@ -1,0 +1,45 @@
+package dev.highlander.job;
+
+import dev.highlander.lock.Key;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The state of a job in the whole cluster.
+ *
+ * @param key the key that the job needs
+ * @param name the name of the job
+ * @param schedule describes its schedule
+ * @param next the next tick; in the past while that tick waits or no node takes it
+ * @param lastSuccess the end of the latest run that succeeded
+ * @param unsuccessfulSince the earliest tick that was due after the last success. Alert if this is too long ago
+ * @param overdue whether a tick should have begun and has not, because a run hangs or no node runs the job
+ * @param stored whether the lock service stores this job's record. Otherwise only running nodes know it
+ * @param problem why this node can't read or write the record, and what to do
+ * @param history the latest runs, and ticks that did not run; the newest first, and at most twenty entries
+ * @param counts the ticks that this process has accounted for, by their outcomes
+ */
+public record JobStatus(
+        Key key,
+        String name,
+        String schedule,
+        Optional<Instant> next,
+        Optional<Instant> lastSuccess,
+        Optional<Instant> unsuccessfulSince,
+        boolean overdue,
+        boolean stored,
+        Optional<String> problem,
+        List<RunRecord> history,
+        Map<RunRecord.Outcome, Long> counts) {
+    public JobStatus {
+        history = List.copyOf(history);
+        counts = Map.copyOf(counts);
+    }
+
+    /** The run that has begun and was not seen to end, on any node. */
+    public Optional<RunRecord> running() {
+        return history.stream().filter(RunRecord::isOpen).findFirst();
+    }
+}

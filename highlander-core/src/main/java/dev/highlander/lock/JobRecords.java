@@ -1,0 +1,77 @@
+package dev.highlander.lock;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The place where a lock service stores the records of jobs: short texts under ids, for one namespace. No lock depends on them.
+ *
+ * <p>All methods block, for a bounded time, and may be called from any thread. They never delay a check of the lease, and cost
+ * nothing until the first call. They throw {@link LocksUnavailableException}, with a remedy, if the answer is unknown. A record that
+ * can't be read never counts as absent.
+ */
+public interface JobRecords {
+    /** Returns the records of a service that can store none, for the given reason. */
+    static JobRecords none(Condition.Problem why) {
+        return new JobRecords() {
+            @Override
+            public Optional<Condition.Problem> absence() {
+                return Optional.of(why);
+            }
+
+            @Override
+            public Map<String, String> read(Collection<String> ids) {
+                return readAll();
+            }
+
+            @Override
+            public Map<String, String> readAll() {
+                throw new LocksUnavailableException(why.toString(), null);
+            }
+
+            @Override
+            public boolean replace(String id, String expected, String text) {
+                throw new LocksUnavailableException(why.toString(), null);
+            }
+        };
+    }
+
+    /**
+     * Says why this node can store no records, and which setting or statement would change that. Empty if it can. This method
+     * prepares the place, if the service may do that. Call it first, and again later, because the answer may change.
+     */
+    Optional<Condition.Problem> absence();
+
+    /** Reads those of the records that exist, by their ids. The result includes every write that had completed before. */
+    Map<String, String> read(Collection<String> ids);
+
+    /** Reads all records of the namespace, by their ids. */
+    Map<String, String> readAll();
+
+    /**
+     * Writes a record durably, but only if it is still {@code expected}. An empty text stands for no record. Of several callers
+     * that expect the same text, at most one succeeds.
+     *
+     * @param id a UUID, as text
+     * @param text printable ASCII characters, at most {@value Messages#MAX_LENGTH}
+     * @return false if the record is another one
+     */
+    boolean replace(String id, String expected, String text);
+
+    /**
+     * Enters a term into the table in which Highlander 0.2.0 records cron ticks, and returns the time up to which ticks have begun.
+     * Empty by default: only Postgres with a ledger has that table. This works whatever {@link #absence()} says.
+     *
+     * @param schedule the id of the schedule in that table
+     */
+    default Optional<Instant> enterFormerTicks(Key key, String schedule, long token) {
+        return Optional.empty();
+    }
+
+    /** Records in the table of {@link #enterFormerTicks} that a tick begins. Returns false if that tick or a later term has begun. */
+    default boolean beginFormerTick(Key key, String schedule, long token, Instant tick) {
+        return true;
+    }
+}
