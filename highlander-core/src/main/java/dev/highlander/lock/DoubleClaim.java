@@ -1,6 +1,7 @@
 package dev.highlander.lock;
 
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -144,6 +145,16 @@ final class DoubleClaim implements Claim, Claimant {
         @Override
         public long token() {
             return Math.max(first.token(), second().token());
+        }
+
+        /** The term before may have taken only one of the locks, so both have to know theirs. */
+        @Override
+        public OptionalLong previousToken() {
+            OptionalLong normal = first.previousToken();
+            OptionalLong asWritten = second().previousToken();
+            return normal.isPresent() && asWritten.isPresent()
+                    ? OptionalLong.of(Math.max(normal.getAsLong(), asWritten.getAsLong()))
+                    : OptionalLong.empty();
         }
 
         @Override

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -133,11 +134,16 @@ public final class Claimants {
 
     /** Tells the claimant that it has the key and may start. Releases the hold instead if the claim is withdrawn. */
     public void granted(long claim, long hold, long token, Trust trust, long grantedAt) {
+        granted(claim, hold, token, OptionalLong.empty(), trust, grantedAt);
+    }
+
+    /** The same, for a service that knows the {@linkplain Hold#previousToken() previous token}. */
+    public void granted(long claim, long hold, long token, OptionalLong previous, Trust trust, long grantedAt) {
         Granted granted = add(claim, hold, trust, grantedAt);
         if (granted != null) {
             telling.execute(() -> {
                 granted.offer();
-                granted.tellStartable(token);
+                granted.tellStartable(token, previous);
             });
         }
     }
@@ -158,9 +164,14 @@ public final class Claimants {
 
     /** Tells the claimant of a {@linkplain #settling settling} hold that it may start, unless it has released the hold. */
     public void startable(long hold, long token) {
+        startable(hold, token, OptionalLong.empty());
+    }
+
+    /** The same, for a service that knows the {@linkplain Hold#previousToken() previous token}. */
+    public void startable(long hold, long token, OptionalLong previous) {
         Granted granted = holds.get(hold);
         if (granted != null) {
-            telling.execute(() -> granted.tellStartable(token));
+            telling.execute(() -> granted.tellStartable(token, previous));
         }
     }
 

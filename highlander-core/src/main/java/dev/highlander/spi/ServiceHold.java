@@ -5,6 +5,7 @@ import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
 import java.lang.System.Logger.Level;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -22,6 +23,7 @@ public abstract class ServiceHold implements Hold {
     private final Claimant claimant;
     private final AtomicBoolean released = new AtomicBoolean();
     private volatile long token = UNKNOWN;
+    private volatile OptionalLong previousToken = OptionalLong.empty();
 
     /** Creates a hold whose claimant has not been notified yet. */
     protected ServiceHold(Key key, Claimant claimant) {
@@ -38,6 +40,12 @@ public abstract class ServiceHold implements Hold {
 
     /** Tells the claimant that it may start, unless it has released the hold. */
     public final void tellStartable(long withToken) {
+        tellStartable(withToken, OptionalLong.empty());
+    }
+
+    /** Like {@link #tellStartable(long)}, for a service that knows the {@linkplain #previousToken() previous token}. */
+    public final void tellStartable(long withToken, OptionalLong previous) {
+        previousToken = previous;
         token = withToken;
         if (!isReleased()) {
             tell(() -> claimant.startable(this));
@@ -80,6 +88,11 @@ public abstract class ServiceHold implements Hold {
             throw new IllegalStateException("The token of " + key + " is not known before the hold is startable.");
         }
         return known;
+    }
+
+    @Override
+    public OptionalLong previousToken() {
+        return previousToken;
     }
 
     @Override

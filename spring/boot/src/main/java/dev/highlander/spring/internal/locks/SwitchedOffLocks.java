@@ -6,6 +6,7 @@ import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
@@ -42,6 +43,11 @@ public final class SwitchedOffLocks implements Locks {
         return Optional.of(() -> {
             throw unavailable();
         });
+    }
+
+    @Override
+    public JobRecords jobRecords() {
+        return JobRecords.none(OFF);
     }
 
     private static LocksUnavailableException unavailable() {
