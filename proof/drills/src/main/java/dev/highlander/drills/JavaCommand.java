@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The command line of another JVM like this one, made for a short start rather than for a long life. */
-final class JavaCommand {
+public final class JavaCommand {
     private JavaCommand() {}
 
-    static List<String> of(Class<?> main, List<String> arguments) {
+    public static List<String> of(Class<?> main, List<String> arguments) {
         return of(main, 96, arguments);
     }
 

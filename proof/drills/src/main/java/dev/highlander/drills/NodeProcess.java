@@ -33,7 +33,7 @@ public final class NodeProcess implements AutoCloseable {
         return start(arguments.name(), arguments.log(), program.words(arguments));
     }
 
-    static NodeProcess start(String name, Path log, List<String> command) {
+    public static NodeProcess start(String name, Path log, List<String> command) {
         List<String> words = new ArrayList<>(List.of("setsid"));
         words.addAll(command);
         Path output = outputOf(name, log);
@@ -57,7 +57,7 @@ public final class NodeProcess implements AutoCloseable {
         return process.pid();
     }
 
-    Path log() {
+    public Path log() {
         return log;
     }
 
@@ -74,7 +74,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
@@ -89,7 +89,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Sends a signal to the process alone. */
-    void signal(String signal) {
+    public void signal(String signal) {
         Signals.send(signal, process.pid());
     }
 
@@ -98,7 +98,7 @@ public final class NodeProcess implements AutoCloseable {
         Signals.send(signal, -process.pid());
     }
 
-    boolean awaitEnd(Duration max) throws InterruptedException {
+    public boolean awaitEnd(Duration max) throws InterruptedException {
         return process.waitFor(max.toNanos(), TimeUnit.NANOSECONDS);
     }
 
