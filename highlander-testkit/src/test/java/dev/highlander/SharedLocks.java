@@ -7,12 +7,14 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spi.MessageBoard;
+import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
@@ -56,10 +58,15 @@ final class SharedLocks {
     /** Whether a text is lost. */
     Predicate<String> loses = text -> false;
 
+    /** Has the records of jobs that all nodes share, and their switches. */
+    final FakeLocks store;
+
+    private final Map<Key, Long> lastStarted = new HashMap<>();
     private long lastToken;
 
     SharedLocks(ManualTime time) {
         this.time = time;
+        this.store = FakeLocks.withoutLease(time);
         this.server = time.agenda("server of the locks");
     }
 
@@ -123,6 +130,8 @@ final class SharedLocks {
     private void start(OneHold hold) {
         if (holds.get(hold.key()) == hold) {
             hold.isStartable = true;
+            Long before = lastStarted.put(hold.key(), hold.token);
+            hold.previous = before == null ? OptionalLong.empty() : OptionalLong.of(before);
             unsettled.remove(hold.key());
             hold.of.agenda.execute(() -> hold.claim.claimant.startable(hold));
         }
@@ -192,6 +201,11 @@ final class SharedLocks {
         }
 
         @Override
+        public JobRecords jobRecords() {
+            return store.jobRecords();
+        }
+
+        @Override
         public Node node() {
             return node;
         }
@@ -230,6 +244,7 @@ final class SharedLocks {
         private final OneNode of;
         private final OneClaim claim;
         private final long token;
+        private OptionalLong previous = OptionalLong.empty();
         private boolean isStartable;
 
         OneHold(OneNode of, OneClaim claim, long token) {
@@ -246,6 +261,11 @@ final class SharedLocks {
         @Override
         public long token() {
             return token;
+        }
+
+        @Override
+        public OptionalLong previousToken() {
+            return previous;
         }
 
         @Override

@@ -46,6 +46,15 @@ public final class NoteBoard implements Notes {
         return store.replace(UUID.fromString(id).toString(), expected, checked(text));
     }
 
+    /** Refuses an id that is not a UUID in its usual form, and a text that can't be stored. This suits records of jobs too. */
+    public static void check(String id, String text) {
+        if (!UUID.fromString(id).toString().equals(id)) {
+            throw new IllegalArgumentException(
+                    "The id \"" + id + "\" is not a UUID in its usual form. Use UUID.toString().");
+        }
+        var unused = checked(text);
+    }
+
     private static String checked(String text) {
         if (!text.isEmpty()) {
             MessageBoard.check(text);

@@ -8,6 +8,7 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
@@ -53,6 +54,7 @@ public final class FakeLocks implements Locks {
     private final Conditions conditions = new Conditions(Condition.ready());
     private final Listeners<Check> checks = new Listeners<>();
     private final MessageBoard board = new MessageBoard(this::send);
+    private final FakeJobRecords jobRecords = new FakeJobRecords(this::isCutOff);
 
     // Guarded by this.
     private final List<FakeClaim> claims = new ArrayList<>();
@@ -61,6 +63,7 @@ public final class FakeLocks implements Locks {
     private int claimed;
     private Consumer<Key> onWithdraw = key -> {};
     private final Map<Key, String> others = new HashMap<>();
+    private final Map<Key, Long> lastStarted = new HashMap<>();
     private @Nullable Agenda agenda;
     private @Nullable Agenda messages;
     private boolean cutOff;
@@ -105,11 +108,7 @@ public final class FakeLocks implements Locks {
 
     private void beat(Agenda mine) {
         lease.ifPresent(length -> mine.at(Time.plus(time.nanos(), length.heartbeat()), () -> {
-            boolean reachable;
-            synchronized (this) {
-                reachable = !cutOff;
-            }
-            if (reachable) {
+            if (!isCutOff()) {
                 List<FakeHold> present =
                         holds().stream().filter(hold -> !hold.isOver()).toList();
                 OptionalLong deadBy =
@@ -157,6 +156,7 @@ public final class FakeLocks implements Locks {
         Optional<FakeHold> present;
         synchronized (this) {
             others.put(key.normal(), otherNode);
+            lastStarted.remove(key.normal()); // the other node's term has no token
             present = held(key);
         }
         present.ifPresent(hold -> hold.lose(Loss.REVOKED));
@@ -188,7 +188,7 @@ public final class FakeLocks implements Locks {
 
     /**
      * Stops all grants and confirmations. Holds then expire with their lease when the test advances the clock. Holds
-     * without a lease never expire.
+     * without a lease never expire. The records of jobs are unavailable meanwhile.
      */
     public void cutOff() {
         synchronized (this) {
@@ -204,6 +204,15 @@ public final class FakeLocks implements Locks {
         }
         condition(Condition.ready());
         grantWhatIsWanted();
+    }
+
+    private synchronized boolean isCutOff() {
+        return cutOff;
+    }
+
+    /** Switches the {@linkplain #jobRecords() records of jobs} off, as in a peer cluster, or on again. They are on by default. */
+    public void storeJobRecords(boolean store) {
+        jobRecords.switchOn(store);
     }
 
     private Optional<FakeHold> held(Key key) {
@@ -356,6 +365,12 @@ public final class FakeLocks implements Locks {
         return Optional.of(board);
     }
 
+    /** {@inheritDoc} They are in memory. Every {@code Highlander} on these locks shares them, so a test can restart its node. */
+    @Override
+    public JobRecords jobRecords() {
+        return jobRecords;
+    }
+
     private synchronized void send(String text) {
         if (cutOff || conditions.present().phase() == Condition.Phase.CLOSED) {
             return;
@@ -433,6 +448,7 @@ public final class FakeLocks implements Locks {
         // Guarded by the locks.
         private Sent sent;
         private @Nullable Long fixedDeadBy;
+        private OptionalLong previous = OptionalLong.empty();
         private boolean startable;
         private boolean lost;
         private boolean released;
@@ -449,6 +465,10 @@ public final class FakeLocks implements Locks {
             synchronized (FakeLocks.this) {
                 if (released) {
                     return;
+                }
+                if (!startable && !others.containsKey(key().normal())) {
+                    Long before = lastStarted.put(key().normal(), number);
+                    previous = before == null ? OptionalLong.empty() : OptionalLong.of(before);
                 }
                 startable = true;
             }
@@ -506,6 +526,13 @@ public final class FakeLocks implements Locks {
                     throw new IllegalStateException("The hold of " + claim.key + " is not startable yet.");
                 }
                 return number;
+            }
+        }
+
+        @Override
+        public OptionalLong previousToken() {
+            synchronized (FakeLocks.this) {
+                return previous;
             }
         }
 
