@@ -55,7 +55,8 @@ public final class Schedule {
      * Makes the schedule of an expression with five fields, as in crontab(5): {@code 30 2 * * mon-fri}, or {@code @daily}.
      *
      * <p>When the clocks change, a fixed time that does not exist runs right after the gap. A fixed time that occurs twice runs the
-     * first time. An expression whose minute or hour begins with {@code *} follows real time.
+     * first time. An expression whose minute or hour begins with {@code *} follows real time. So does every expression at a change
+     * of three hours or more.
      *
      * @throws IllegalArgumentException if the expression is wrong, or names a date that never comes
      */
