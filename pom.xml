@@ -64,6 +64,7 @@
     <jackson.version>3.2.4</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <archunit.version>1.5.0</archunit.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <logback.version>1.6.6</logback.version>
     <spring-boot4.version>4.1.1</spring-boot4.version>
     <spring-boot4.pgjdbc.version>42.7.13</spring-boot4.pgjdbc.version>

@@ -38,6 +38,12 @@
       <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.cronutils</groupId>
+      <artifactId>cron-utils</artifactId>
+      <version>${cron-utils.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -59,6 +59,7 @@ class CronTest {
     void stepsCountFromTheStartOfTheirRange() {
         assertTicks("0 0 1 10-12/2 *", "2026-10-01T00:00", "2026-12-01T00:00", "2027-10-01T00:00");
         assertTicks("0 0 * * */2", "2026-01-03T00:00", "2026-01-04T00:00", "2026-01-06T00:00");
+        assertTicks("0 0 * * sun-fri/3", "2026-01-04T00:00", "2026-01-07T00:00", "2026-01-11T00:00");
         assertTicks("*/60 */24 * * *", "2026-01-02T00:00");
     }
 
