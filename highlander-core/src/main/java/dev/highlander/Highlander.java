@@ -505,7 +505,7 @@ public final class Highlander implements AutoCloseable {
     public ChildSpec jobs(String id, JobSpec first, JobSpec... more) {
         return child(
                         id,
-                        new JobsStart(
+                        JobsStart.of(
                                 Stream.concat(Stream.of(first), Stream.of(more)).toList()))
                 .shutdown(Shutdown.grace(Duration.ofSeconds(30)));
     }
@@ -515,7 +515,7 @@ public final class Highlander implements AutoCloseable {
      * them too, a few seconds behind the holder.
      */
     public List<JobStatus> jobs() {
-        return List.of();
+        return runtime.jobs().statuses();
     }
 
     /** Runs {@code child} on one node at a time, under the key that is its id. */
@@ -666,6 +666,16 @@ public final class Highlander implements AutoCloseable {
 
     private OpenSingleton open(Key key, ChildSpec child, Restarts restarts, Closer closer) {
         Policy policy = policy(child, restarts);
+        if (child.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart recipe) {
+            JobsStart jobs = runtime.openJobs(key, recipe, child.shutdown().nanos(), settings.storedRequestsOnly);
+            OpenSingleton singleton = open(key, child.start(new StartWithTerm(child.id(), jobs)), policy, closer);
+            var unused = singleton.runner().ended().thenRun(() -> runtime.jobs().close(jobs));
+            return singleton;
+        }
+        return open(key, child, policy, closer);
+    }
+
+    private OpenSingleton open(Key key, ChildSpec child, Policy policy, Closer closer) {
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
                 key,
                 child,

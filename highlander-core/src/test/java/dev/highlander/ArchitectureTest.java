@@ -123,7 +123,20 @@ class ArchitectureTest {
     void core_has_these_packages_and_no_other() {
         assertThat(CORE)
                 .extracting(JavaClass::getPackageName)
-                .containsOnly(TOP, LOCK, LOCK_KIT, SUPERVISOR, THREAD, TIME, SINGLETON, HINT, SHARED, FILES, CHILDREN);
+                .containsOnly(
+                        TOP,
+                        LOCK,
+                        LOCK_KIT,
+                        SUPERVISOR,
+                        THREAD,
+                        TIME,
+                        SINGLETON,
+                        HINT,
+                        SHARED,
+                        FILES,
+                        CHILDREN,
+                        TOP + ".job",
+                        TOP + ".internal.job");
     }
 
     @Test

@@ -3,13 +3,51 @@ package dev.highlander.internal.job;
 import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.job.JobSpec;
+import dev.highlander.lock.Key;
 import dev.highlander.supervisor.Child;
+import dev.highlander.time.Time;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
-/** The recipe of a singleton that runs jobs. */
-public record JobsStart(List<JobSpec> jobs) implements TermStart {
+/**
+ * The recipe of a singleton that runs jobs.
+ *
+ * @param open the same jobs on one node; empty until a singleton is opened with this recipe
+ */
+public record JobsStart(List<JobSpec> specs, List<OpenJob> open) implements TermStart {
+    public static JobsStart of(List<JobSpec> specs) {
+        Set<String> names = new HashSet<>();
+        for (JobSpec each : specs) {
+            if (!names.add(Key.of(each.name()).normal().toString())) {
+                throw new IllegalArgumentException(
+                        "Two jobs of one key are called " + each.name() + ". Give each a name of its own.");
+            }
+        }
+        return new JobsStart(List.copyOf(specs), List.of());
+    }
+
     @Override
     public Child start(Term term) {
-        throw new UnsupportedOperationException();
+        return start(term, Time.system());
+    }
+
+    @Override
+    public Child start(Term term, Time time) {
+        if (open.isEmpty()) {
+            throw new IllegalStateException(
+                    "Jobs can't be started by another recipe. Give their spec to Highlander.start or Highlander.wrap.");
+        }
+        return JobsChild.start(open, term, time);
+    }
+
+    @Override
+    public boolean diesWithProcess() {
+        return true;
+    }
+
+    @Override
+    public boolean isPrompt() {
+        return true;
     }
 }

@@ -7,7 +7,11 @@ import dev.highlander.internal.hint.LocationRunner;
 import dev.highlander.internal.hint.MoveHandler;
 import dev.highlander.internal.hint.PlacementRunner;
 import dev.highlander.internal.hint.StandstillRunner;
+import dev.highlander.internal.job.JobsStart;
+import dev.highlander.internal.job.NodeJobs;
+import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.time.Agenda;
@@ -44,6 +48,7 @@ public final class NodeRuntime {
     private final StandstillRunner standstills;
     private final Set<SingletonRunner> open = new HashSet<>();
     private @Nullable Threads threads;
+    private @Nullable NodeJobs jobs;
     private long leap;
     private long steps;
 
@@ -81,6 +86,19 @@ public final class NodeRuntime {
 
     public LocationRunner locations() {
         return locations;
+    }
+
+    /** The jobs of this node. A program without jobs loads none of their classes. */
+    public synchronized NodeJobs jobs() {
+        jobs = jobs == null ? new NodeJobs(locks) : jobs;
+        return jobs;
+    }
+
+    /** Opens the jobs of a singleton, and returns the recipe that runs them. */
+    public JobsStart openJobs(Key key, JobsStart recipe, long graceNanos, boolean obeysOnlyStored) {
+        OpenJob.Settings settings =
+                new OpenJob.Settings(graceNanos, obeysOnlyStored, () -> standstills.of(key, obeysOnlyStored));
+        return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));
     }
 
     StandstillRunner standstills() {

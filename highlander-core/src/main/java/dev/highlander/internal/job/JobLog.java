@@ -1,0 +1,123 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.time.DurationText;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** The log lines of jobs. A run that begins on time and succeeds is logged at the level DEBUG only. */
+final class JobLog {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.job");
+
+    private JobLog() {}
+
+    static void warn(String line) {
+        LOG.log(Level.WARNING, line);
+    }
+
+    static void warn(String job, String text) {
+        warn("The job " + job + " " + text);
+    }
+
+    static void begins(String job, RunRecord run, Instant termBegan) {
+        if (run.byHand()) {
+            LOG.log(Level.INFO, "The job " + job + " runs now, " + run.detail() + ".");
+        } else if (run.attempt() > 1) {
+            LOG.log(
+                    Level.INFO,
+                    "The job " + job + " tries its tick of " + run.tick() + " again, for try " + run.attempt() + ".");
+        } else if (run.tick().isBefore(termBegan)) {
+            LOG.log(
+                    Level.INFO,
+                    "The job " + job + " runs late for its tick of " + run.tick() + ", which no node has begun.");
+        } else {
+            LOG.log(Level.DEBUG, () -> "The job " + job + " runs for its tick of " + run.tick() + ".");
+        }
+    }
+
+    static void account(String job, RunRecord entry, JobSpec spec) {
+        String ticks = ticks(entry);
+        switch (entry.outcome()) {
+            case RUNNING, SUCCEEDED, FAILED -> // the run's own thread has logged its error
+                LOG.log(Level.DEBUG, () -> "The job " + job + " has ended " + ticks + ": " + entry.outcome() + ".");
+            case TIMED_OUT ->
+                warn(
+                        job,
+                        "is interrupted, because " + ticks + " has reached the time limit of "
+                                + DurationText.of(spec.timeLimit().orElse(Duration.ZERO))
+                                + ". Nothing of this job begins until that run has ended.");
+            case LOST ->
+                warn(job, "has not finished " + ticks + " on " + entry.node() + ", because " + entry.detail() + ".");
+            case SKIPPED -> warn(job, "skips " + ticks + ", because " + entry.detail() + ".");
+            case MISSED -> warn(job, "has missed " + ticks + ", because " + entry.detail() + ".");
+            case UNKNOWN ->
+                warn(
+                        job,
+                        "does not run " + ticks + ", because it is unknown whether that has begun: " + entry.detail()
+                                + ".");
+        }
+    }
+
+    private static String ticks(RunRecord entry) {
+        if (entry.byHand()) {
+            return "the run by hand of " + entry.tick();
+        }
+        return entry.ticks() == 1
+                ? "its tick of " + entry.tick()
+                : entry.ticks() + " ticks from " + entry.tick() + " to " + entry.lastTick();
+    }
+
+    static void failed(String job, RunRecord run, Throwable failure) {
+        LOG.log(Level.ERROR, "The job " + job + " has failed in " + ticks(run) + ".", failure);
+    }
+
+    static void endedByInterrupt(String job, Throwable failure) {
+        LOG.log(Level.DEBUG, () -> "The job " + job + " has ended after its interrupt.", failure);
+    }
+
+    static void overdue(String job, JobStatus status) {
+        warn(
+                job,
+                status.running()
+                        .map(run ->
+                                "is overdue, because its run of " + run.began().orElse(run.tick()) + " on " + run.node()
+                                        + " has not ended. If it hangs, give the job a time limit.")
+                        .orElseGet(() -> "is overdue: its tick of "
+                                + status.next().map(Instant::toString).orElse("")
+                                + " has not begun. "
+                                + status.problem()
+                                        .orElse("Check which node holds the key " + status.key()
+                                                + ", and whether that node has this job.")));
+    }
+
+    /** Whether the store is absent although it was asked for. */
+    static boolean isUnwanted(Problem absence) {
+        return !absence.code().equals("JOBS_NOT_STORED");
+    }
+
+    static void notStored(Problem why) {
+        LOG.log(
+                isUnwanted(why) ? Level.WARNING : Level.INFO,
+                "Only running nodes know what jobs have run. When all nodes stop, history and missed ticks are forgotten, and rates"
+                        + " and delays begin anew. " + why);
+    }
+
+    /** Logs that the store has failed, or works again. */
+    static void store(@Nullable String failure) {
+        if (failure == null) {
+            LOG.log(Level.INFO, "The records of jobs can be used again.");
+        } else {
+            warn("The records of jobs can't be used, and no tick begins without its record. " + failure);
+        }
+    }
+
+    static String damaged(String job) {
+        return "The record of the job " + job
+                + " can't be read, so its history is lost. The holder treats the job as a new one.";
+    }
+}

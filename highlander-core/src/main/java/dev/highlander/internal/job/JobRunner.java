@@ -1,0 +1,186 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.Term;
+import dev.highlander.internal.job.Takeover.Found;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the {@link JobMachine} of one job and one term. All methods run on the agenda of the jobs. */
+final class JobRunner {
+    /** Timers follow the monotonic clock, and ticks the wall clock. A jump between the two is noticed within this time. */
+    private static final long LONGEST_WAIT_MILLIS = 10_000;
+
+    private static final long UNCERTAIN_WAIT_MILLIS = 100;
+
+    private final OpenJob job;
+    private final Term term;
+    private final Time time;
+    private final Agenda agenda;
+    private final JobsChild child;
+    private final List<JobRunner> group;
+    private final JobMachine machine;
+    private final TermRecord record;
+    private Agenda.Timer timer = () -> {};
+    private Agenda.Timer limit = () -> {};
+    private boolean finished;
+
+    /** {@code group} has the jobs that take turns with this one, and this one. */
+    JobRunner(OpenJob job, Term term, Time time, JobsChild child, List<JobRunner> group) {
+        this.job = job;
+        this.term = term;
+        this.time = time;
+        this.agenda = job.book().agenda();
+        this.child = child;
+        this.group = group;
+        this.machine = new JobMachine(job.during(term));
+        this.record = new TermRecord(job, term, child::isOver);
+    }
+
+    void begin() {
+        job.runBy(this);
+        on(() -> {});
+    }
+
+    /** Passes an event to the machine, and lets the group act. */
+    private void on(Runnable event) {
+        if (finished) {
+            return;
+        }
+        try {
+            event.run();
+        } catch (RuntimeException | Error e) {
+            child.end(Exit.failed(e), "a schedule of its key has failed");
+        }
+        child.step(group);
+    }
+
+    private long now() {
+        return time.instant().toEpochMilli();
+    }
+
+    private boolean hasTurn() {
+        return term.isHeld() && group.stream().noneMatch(other -> other != this && other.machine.isBusy());
+    }
+
+    void step() {
+        if (child.isOver()) {
+            machine.abandon();
+        } else if (child.isStopping()) {
+            machine.stop(job.isPaused(), now());
+        }
+        long now = now();
+        List<JobAction> actions = machine.step(hasTurn(), now);
+        machine.record().ifPresent(job::show);
+        actions.forEach(this::perform);
+        timer.cancel();
+        if (!child.isOver()) {
+            long longest = term.isHeld() ? LONGEST_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
+            timer = after(Math.min(machine.wakeAt() - now, longest), () -> {});
+        }
+    }
+
+    private Agenda.Timer after(long millis, Runnable event) {
+        return agenda.at(Time.plus(time.nanos(), TimeUnit.MILLISECONDS.toNanos(millis)), () -> on(event));
+    }
+
+    private void perform(JobAction action) {
+        if (action instanceof JobAction.Read) {
+            record.read(this::found);
+        } else if (action instanceof JobAction.Write write) {
+            record.write(
+                    write,
+                    mayBegin -> on(() -> machine.written(mayBegin, now())),
+                    stored -> on(() -> machine.conflict(stored, now())));
+        } else if (action instanceof JobAction.Start start) {
+            start(start.run());
+        } else if (action instanceof JobAction.Account account) {
+            job.count(account.entry());
+            JobLog.account(job.label(), account.entry(), job.spec());
+        } else if (action instanceof JobAction.Warn warn) {
+            JobLog.warn(job.label(), warn.text());
+        } else if (action instanceof JobAction.Superseded later) {
+            child.end(
+                    Exit.failed(
+                            new IllegalStateException("Term " + term.token() + " of " + term.key() + " is over: term "
+                                    + later.by() + " has written the record of the job " + job.label() + ".")),
+                    "a later term has begun");
+        }
+    }
+
+    private void found(Found what) {
+        on(() -> machine.found(what, now()));
+    }
+
+    /** Another node has told its record of this job. */
+    void heard() {
+        if (machine.record().isEmpty()) {
+            record.told().ifPresent(this::found);
+        }
+        record.heard();
+    }
+
+    private void start(RunRecord entry) {
+        RunThread run = new RunThread(job, entry, term, this::left);
+        if (!child.enter(run)) {
+            machine.ended(Outcome.LOST, "its term ended first", now());
+            return;
+        }
+        JobLog.begins(job.label(), entry, term.since());
+        job.spec()
+                .timeLimit()
+                .ifPresent(length -> limit = after(length.toMillis(), () -> {
+                    run.interrupt("it reached its time limit");
+                    machine.timedOut();
+                }));
+        run.start(time);
+    }
+
+    /** Called on the thread of the run. */
+    private void left(RunThread run, Outcome outcome, String detail) {
+        long end = now();
+        child.leave(
+                run,
+                () -> on(() -> {
+                    limit.cancel();
+                    machine.ended(outcome, detail, end);
+                }));
+    }
+
+    ByHand runNow(String asker) {
+        ByHand answer =
+                child.isStopping() || child.isOver() ? ByHand.NOT_HERE : machine.runNow(asker, hasTurn(), now());
+        on(() -> {});
+        return answer;
+    }
+
+    void stop() {
+        on(() -> {});
+    }
+
+    long wantsSince() {
+        return machine.wantsSince();
+    }
+
+    boolean isDone() {
+        return machine.isDone();
+    }
+
+    /** The child has ended. */
+    void finish() {
+        try {
+            step();
+        } finally {
+            finished = true;
+            timer.cancel();
+            Optional<JobRecord> last = machine.record();
+            last.ifPresent(record::leave);
+            job.leftBy(this);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Key;
+import java.util.OptionalLong;
+
+/**
+ * The facts about one job in one term. Times and durations are in milliseconds.
+ *
+ * @param previous the token of the term just before, if it is certain
+ * @param since the beginning of the term
+ * @param late the grace plus the longest takeover
+ * @param lease a time within which a lost key is noticed; zero if a key can't be lost
+ * @param answer how long other nodes may take to tell what they know
+ */
+record JobTerm(
+        Key key,
+        JobSpec spec,
+        String node,
+        long token,
+        OptionalLong previous,
+        long since,
+        long late,
+        long lease,
+        long answer) {
+    Ticks ticks() {
+        return new Ticks(spec.schedule());
+    }
+
+    /** The name of the schedule, as a record has it. */
+    String schedule() {
+        return JobRecord.fitted(spec.schedule().toString());
+    }
+
+    /** How late a run may begin. */
+    long latest() {
+        return Math.max(late, spec.catchUp().toMillis());
+    }
+
+    RunRecord notRun(Ticks.Span ticks, Outcome outcome, String why) {
+        return Entries.notRun(ticks, outcome, false, node, token, why);
+    }
+
+    /** Returns when to try {@code run} again, or {@link JobRecord#NEVER}. */
+    long retryAt(RunRecord run, long now) {
+        boolean again = run.outcome() != Outcome.SUCCEEDED && run.attempt() <= spec.retries();
+        return again ? now + spec.retryPause().toMillis() : JobRecord.NEVER;
+    }
+}

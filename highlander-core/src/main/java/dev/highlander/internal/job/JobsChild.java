@@ -1,0 +1,194 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.Term;
+import dev.highlander.internal.supervisor.JvmExit;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of one key, during one term.
+ *
+ * <p>An orderly stop lets the runs finish, and waits briefly for their records. A lost key or a kill interrupts the runs. The child
+ * then ends with its last run, and waits neither for the store nor for the agenda of the jobs.
+ */
+final class JobsChild implements Child {
+    /** How long an orderly stop waits for records after the last run. */
+    private static final long RECORD_PATIENCE_NANOS = 5_000_000_000L;
+
+    private final Time time;
+    private final Agenda agenda;
+    private final List<JobRunner> runners = new ArrayList<>();
+    private final Map<String, List<JobRunner>> groups = new HashMap<>();
+    private final CompletableFuture<Exit> ended = new CompletableFuture<>();
+    private final AtomicBoolean finished = new AtomicBoolean();
+
+    // Guarded by this.
+    private final Set<RunThread> runs = new HashSet<>();
+    private boolean stopping;
+    /** Set once no run may start any more. */
+    private @Nullable Exit exit;
+
+    // Used on the agenda.
+    private Agenda.Timer patience = () -> {};
+
+    private JobsChild(Time time, Agenda agenda) {
+        this.time = time;
+        this.agenda = agenda;
+    }
+
+    static Child start(List<OpenJob> jobs, Term term, Time time) {
+        JobsChild child = new JobsChild(time, jobs.get(0).book().agenda());
+        for (OpenJob job : jobs) {
+            List<JobRunner> group = job.spec()
+                    .group()
+                    .map(name -> child.groups.computeIfAbsent(name, any -> new ArrayList<>()))
+                    .orElseGet(ArrayList::new);
+            JobRunner runner = new JobRunner(job, term, time, child, group);
+            group.add(runner);
+            child.runners.add(runner);
+        }
+        child.agenda.execute(() -> child.runners.forEach(JobRunner::begin));
+        return child;
+    }
+
+    /** Lets the jobs of a group act, the one that has waited longest first. Call this on the agenda after each event. */
+    void step(List<JobRunner> group) {
+        try {
+            group.stream()
+                    .sorted(Comparator.comparingLong(JobRunner::wantsSince))
+                    .toList()
+                    .forEach(JobRunner::step);
+        } catch (RuntimeException | Error e) { // a calendar of the user's has failed
+            end(Exit.failed(e), "a schedule of its key has failed");
+        }
+        if (isStopping() && runners.stream().allMatch(JobRunner::isDone)) {
+            end(Exit.stopped(), "");
+        } else if (isStopping() && isIdle()) {
+            patience.cancel();
+            patience = agenda.at(Time.plus(time.nanos(), RECORD_PATIENCE_NANOS), this::endIfIdle);
+        }
+    }
+
+    private void endIfIdle() {
+        if (isIdle()) {
+            end(Exit.stopped(), "");
+        }
+    }
+
+    private synchronized boolean isIdle() {
+        return runs.isEmpty();
+    }
+
+    synchronized boolean isStopping() {
+        return stopping;
+    }
+
+    /** Whether no run may start any more. */
+    synchronized boolean isOver() {
+        return exit != null;
+    }
+
+    /** Returns false if the run must not start. */
+    synchronized boolean enter(RunThread run) {
+        return exit == null && runs.add(run);
+    }
+
+    /** Reports that nothing of {@code run} runs any more. {@code event} gets to the agenda before this child ends. */
+    void leave(RunThread run, Runnable event) {
+        synchronized (this) {
+            if (!runs.remove(run)) {
+                return;
+            }
+            agenda.execute(event);
+        }
+        completeIfIdle();
+    }
+
+    @Override
+    public void stop(StopReason why, long killBy) {
+        boolean hurry;
+        List<RunThread> present;
+        synchronized (this) {
+            hurry = stopping; // a second call means that the deadline has come closer
+            stopping = true;
+            present = List.copyOf(runs);
+        }
+        if (hurry || (why != StopReason.SHUTDOWN && why != StopReason.YIELDED)) {
+            end(Exit.stopped(), why == StopReason.NO_PROGRESS ? "it reported no progress" : "its key is lost");
+        } else {
+            present.forEach(JobsChild::leaveIfExiting);
+            agenda.execute(() -> runners.forEach(JobRunner::stop));
+        }
+    }
+
+    @Override
+    public void kill(StopReason why) {
+        end(Exit.stopped(), "it did not end within its grace");
+    }
+
+    /** Interrupts all runs for the given reason, and ends with the last of them. */
+    void end(Exit how, String why) {
+        List<RunThread> present;
+        synchronized (this) {
+            exit = exit == null ? how : exit;
+            present = List.copyOf(runs);
+        }
+        for (RunThread run : present) {
+            run.interrupt(why);
+            leaveIfExiting(run);
+        }
+        completeIfIdle();
+    }
+
+    private static void leaveIfExiting(RunThread run) {
+        run.thread().ifPresent(thread -> JvmExit.ifCalledBy(thread, run::exits));
+    }
+
+    private void completeIfIdle() {
+        Exit how;
+        synchronized (this) {
+            how = runs.isEmpty() ? exit : null;
+        }
+        if (how != null && !finished.getAndSet(true)) {
+            agenda.execute(() -> {
+                patience.cancel();
+                runners.forEach(JobRunner::finish);
+            });
+            ended.complete(how);
+        }
+    }
+
+    @Override
+    public CompletionStage<Exit> ended() {
+        return ended.minimalCompletionStage();
+    }
+
+    @Override
+    public synchronized boolean owns(Thread thread) {
+        for (RunThread run : runs) {
+            if (run.owns(thread)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public boolean isPrompt() {
+        return true;
+    }
+}

@@ -1,0 +1,202 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Subscription;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open jobs of one node. Keeps their status current on a standby, and reports those that are overdue.
+ *
+ * <p>A standby reads a stored record only when its next tick has passed, so jobs that are not due cost nothing. Without a store, it
+ * hears each change, and asks the other nodes when it connects.
+ */
+public final class NodeJobs {
+    static final long WATCH_MILLIS = 5_000;
+    /** A long grace must not hide for hours that a job does not run. */
+    static final long LONGEST_SLACK_MILLIS = 300_000;
+
+    private static final long REMINDER_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private final Locks locks;
+
+    // Guarded by this.
+    private final Map<String, List<OpenJob>> byId = new HashMap<>();
+    private @Nullable Watch watch;
+
+    public NodeJobs(Locks locks) {
+        this.locks = locks;
+    }
+
+    /** Opens the jobs of a singleton, and returns the recipe that runs them. */
+    public synchronized JobsStart open(Key key, JobsStart recipe, OpenJob.Settings settings) {
+        Watch present = watch == null ? new Watch() : watch;
+        List<OpenJob> jobs;
+        try {
+            jobs = recipe.specs().stream()
+                    .map(spec -> new OpenJob(present.book, key, spec, settings))
+                    .toList();
+        } catch (RuntimeException e) { // a calendar of the user's has failed
+            if (watch == null) {
+                present.close();
+            }
+            throw e;
+        }
+        watch = present;
+        jobs.forEach(
+                job -> byId.computeIfAbsent(job.id(), any -> new ArrayList<>()).add(job));
+        present.agenda.execute(() -> present.opened(jobs));
+        return new JobsStart(recipe.specs(), jobs);
+    }
+
+    /** Forgets the jobs of a singleton that has ended. */
+    public synchronized void close(JobsStart recipe) {
+        for (OpenJob job : recipe.open()) {
+            byId.computeIfPresent(job.id(), (id, jobs) -> jobs.remove(job) && jobs.isEmpty() ? null : jobs);
+        }
+        if (byId.isEmpty() && watch != null) {
+            watch.close();
+            watch = null;
+        }
+    }
+
+    public synchronized List<OpenJob> open() {
+        return byId.values().stream().flatMap(List::stream).toList();
+    }
+
+    private synchronized List<OpenJob> withId(String id) {
+        return List.copyOf(byId.getOrDefault(id, List.of()));
+    }
+
+    public List<JobStatus> statuses() {
+        return open().stream()
+                .sorted(Comparator.comparing((OpenJob job) -> job.key().toString())
+                        .thenComparing(job -> job.spec().name()))
+                .map(OpenJob::status)
+                .toList();
+    }
+
+    /** Exists while a job is open. Its methods run on its agenda. */
+    private final class Watch {
+        private final Agenda agenda =
+                locks.time().agenda("highlander-jobs " + locks.node().name());
+        private final JobBook book = new JobBook(locks, agenda);
+        private final List<Subscription> subscriptions = new ArrayList<>();
+        private final Map<String, Long> remindAt = new HashMap<>();
+        private boolean reached;
+        private boolean reading;
+
+        Watch() {
+            locks.messages().ifPresent(nodes -> subscriptions.add(nodes.listen(this::arrived)));
+            subscriptions.add(locks.listen(condition -> agenda.execute(() -> become(condition))));
+            agenda.execute(() -> {
+                become(locks.condition());
+                watchLater();
+            });
+        }
+
+        /** May be called on any thread. */
+        void close() {
+            subscriptions.forEach(Subscription::close);
+            agenda.execute(agenda::close);
+        }
+
+        void opened(List<OpenJob> jobs) {
+            if (book.isAbsent()) {
+                book.ask(jobs);
+            } else {
+                readStale();
+            }
+        }
+
+        private void become(Condition condition) {
+            boolean connects = condition.isReached() && !reached;
+            reached = condition.isReached();
+            if (connects) {
+                open().forEach(OpenJob::refresh);
+                opened(open());
+            }
+        }
+
+        private void watchLater() {
+            agenda.at(Time.plus(locks.time().nanos(), TimeUnit.MILLISECONDS.toNanos(WATCH_MILLIS)), () -> {
+                watchLater();
+                readStale();
+                open().forEach(this::reportIfOverdue);
+            });
+        }
+
+        private void readStale() {
+            if (!reached || reading || book.isAbsent()) {
+                return;
+            }
+            List<OpenJob> stale = open().stream().filter(OpenJob::takeStale).toList();
+            if (stale.isEmpty()) {
+                return;
+            }
+            reading = true;
+            List<String> ids = stale.stream().map(OpenJob::id).distinct().toList();
+            book.attempt(
+                    false,
+                    store -> book.isStoredNow() ? Optional.of(store.read(ids)) : Optional.<Map<String, String>>empty(),
+                    found -> {
+                        reading = false;
+                        found.ifPresentOrElse(
+                                texts -> stale.forEach(job -> job.showStored(texts.getOrDefault(job.id(), ""))),
+                                () -> book.ask(open()));
+                    },
+                    () -> {
+                        reading = false;
+                        stale.forEach(OpenJob::refresh);
+                    });
+        }
+
+        private void reportIfOverdue(OpenJob job) {
+            JobStatus status = job.status();
+            long now = locks.time().nanos();
+            if (status.overdue() && now >= remindAt.getOrDefault(job.id(), 0L)) {
+                remindAt.put(job.id(), Time.plus(now, REMINDER_NANOS));
+                JobLog.overdue(job.label(), status);
+            }
+        }
+
+        /** Called on the thread of the lock service. */
+        private void arrived(String text) {
+            if (JobRecord.isOne(text)) {
+                agenda.execute(() -> JobRecord.parse(text)
+                        .ifPresent(record ->
+                                withId(record.id()).forEach(job -> job.hear(SharedRecord.of(job.id(), text), record))));
+            } else if (text.startsWith(JobBook.ASK + " ")) {
+                agenda.execute(() -> MessageCodec.read(text, this::answers).forEach(book::send));
+            }
+        }
+
+        private @Nullable List<String> answers(String[] words) {
+            if (!words[0].equals(JobBook.ASK)) {
+                return null;
+            }
+            boolean all = words[1].equals("*");
+            Stamp known = all ? Stamp.NONE : new Stamp(Long.parseLong(words[2]), Long.parseLong(words[3]), words[4]);
+            return (all ? open() : withId(words[1]))
+                    .stream()
+                            .flatMap(job -> job.told().stream())
+                            .filter(told -> told.stamp().isAfter(known))
+                            .map(SharedRecord::text)
+                            .toList();
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.Standstill;
+import dev.highlander.Term;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Messages;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job of an open singleton, on the holder or on a standby, and what this node knows about it. Public methods may be called from any
+ * thread. The others run on the agenda of the jobs.
+ */
+public final class OpenJob {
+    /** Even without a grace and a takeover, a busy machine must not lose ticks. */
+    private static final long LEAST_LATE_MILLIS = 5_000;
+
+    private final JobBook book;
+    private final Key key;
+    private final JobSpec spec;
+    private final String id;
+    private final Settings settings;
+    private final Map<Outcome, Long> counts = new ConcurrentHashMap<>();
+
+    /** The latest record from any source, or a guess until there is one. */
+    private volatile JobRecord shown;
+
+    private volatile boolean isStale = true;
+    private volatile boolean isDamaged;
+    private @Nullable SharedRecord told;
+    private boolean isEchoed = true;
+    private @Nullable JobRecord remembered;
+    private volatile @Nullable JobRunner runner;
+
+    /** The settings of the job's singleton. */
+    public record Settings(long graceNanos, boolean obeysOnlyStored, Supplier<Optional<Standstill>> standstill) {}
+
+    OpenJob(JobBook book, Key key, JobSpec spec, Settings settings) {
+        this.book = book;
+        this.key = key;
+        this.spec = spec;
+        this.id = JobRecord.idOf(key, spec.name());
+        this.settings = settings;
+        Schedule schedule = spec.schedule();
+        long first = schedule.kind() == Schedule.Kind.CALENDAR
+                ? new Ticks(schedule).after(now())
+                : now() + schedule.initialDelay().toMillis();
+        this.shown = JobRecord.blank(key, spec.name())
+                .by(0, JobRecord.Ending.OPEN, JobRecord.fitted(schedule.toString()))
+                .withDue(first);
+    }
+
+    public Key key() {
+        return key;
+    }
+
+    public JobSpec spec() {
+        return spec;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public String label() {
+        return JobRecord.label(key, spec.name());
+    }
+
+    public boolean obeysOnlyStored() {
+        return settings.obeysOnlyStored;
+    }
+
+    /** Whether a term of this node runs the job. */
+    public boolean isHere() {
+        return runner != null;
+    }
+
+    public boolean isPaused() {
+        return settings.standstill
+                .get()
+                .filter(what -> what.kind() == Standstill.Kind.KEY)
+                .isPresent();
+    }
+
+    JobBook book() {
+        return book;
+    }
+
+    private long now() {
+        return book.locks().time().instant().toEpochMilli();
+    }
+
+    /** The grace plus the longest takeover. */
+    private long lateMillis() {
+        long takeover = book.locks().guarantee().bounds().takeover().values().stream()
+                .mapToLong(Duration::toMillis)
+                .max()
+                .orElse(0);
+        return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(settings.graceNanos) + takeover);
+    }
+
+    JobTerm during(Term term) {
+        Locks locks = book.locks();
+        return new JobTerm(
+                key,
+                spec,
+                term.node(),
+                term.token(),
+                term.previousToken(),
+                term.since().toEpochMilli(),
+                lateMillis(),
+                locks.guarantee()
+                        .lease()
+                        .map(lease -> lease.length().toMillis())
+                        .orElse(0L),
+                locks.messages().isEmpty()
+                        ? 0
+                        : locks.messages()
+                                .flatMap(Messages::answerTime)
+                                .orElse(Duration.ofSeconds(1))
+                                .toMillis());
+    }
+
+    public JobStatus status() {
+        JobRecord record = shown;
+        long slack = Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS) + 2 * NodeJobs.WATCH_MILLIS;
+        return (isPaused() ? record.by(record.term(), JobRecord.Ending.PAUSED, record.schedule()) : record)
+                .status(
+                        now(),
+                        slack,
+                        book.isStored(),
+                        book.problem().or(() -> isDamaged ? Optional.of(JobLog.damaged(label())) : Optional.empty()),
+                        counts);
+    }
+
+    /** Asks for a run outside the schedule. The result never completes if the last job of this node closes first. */
+    public CompletionStage<ByHand> runNow(String asker) {
+        return CompletableFuture.supplyAsync(
+                () -> Optional.ofNullable(runner)
+                        .map(here -> here.runNow(asker))
+                        .orElse(ByHand.NOT_HERE),
+                book.agenda()::execute);
+    }
+
+    /** Makes a standby read the stored record again soon. */
+    public void refresh() {
+        isStale = true;
+    }
+
+    /** Whether the stored record may have changed since a standby has read it. The answer true counts as that read. */
+    boolean takeStale() {
+        JobRecord record = shown;
+        boolean stale = isStale
+                || record.term() == 0
+                || record.open().isPresent()
+                || Math.min(record.due(), record.retryAt()) <= now();
+        isStale = false;
+        return stale && runner == null;
+    }
+
+    /** Shows a stored text on a standby. */
+    void showStored(String text) {
+        if (runner == null) {
+            latestOf(text).ifPresent(this::show);
+        }
+    }
+
+    /** Reads a stored text. If this node's last term wrote it, that term may have known more than it could write. */
+    Optional<JobRecord> latestOf(String text) {
+        Optional<JobRecord> stored = JobRecord.parse(text);
+        boolean damaged = stored.isEmpty() && !text.isEmpty();
+        if (damaged && !isDamaged) {
+            JobLog.warn(JobLog.damaged(label()));
+        }
+        isDamaged = damaged;
+        JobRecord own = remembered;
+        return stored.map(record -> own != null && own.term() == record.term() ? own : record);
+    }
+
+    void show(JobRecord record) {
+        shown = record;
+        isDamaged = false;
+    }
+
+    void remember(JobRecord last) {
+        remembered = last;
+    }
+
+    void count(RunRecord entry) {
+        counts.merge(entry.outcome(), entry.ticks(), Long::sum);
+    }
+
+    void runBy(JobRunner next) {
+        runner = next;
+    }
+
+    void leftBy(JobRunner last) {
+        runner = runner == last ? null : runner;
+    }
+
+    /** The latest record that any node has told, this one included. */
+    Optional<SharedRecord> told() {
+        return Optional.ofNullable(told);
+    }
+
+    void tells(SharedRecord record) {
+        told = record;
+        isEchoed = false;
+    }
+
+    /** Whether the latest record that this node has told has come back to it. */
+    boolean isEchoed() {
+        return isEchoed;
+    }
+
+    void hear(SharedRecord text, JobRecord record) {
+        if (told != null && told.stamp().isAfter(text.stamp())) {
+            return;
+        }
+        told = text;
+        isEchoed = true;
+        JobRunner here = runner;
+        if (here != null) {
+            here.heard();
+        } else if (!book.isStored()) {
+            show(record);
+        }
+    }
+}

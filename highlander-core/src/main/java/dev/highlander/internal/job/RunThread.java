@@ -1,0 +1,170 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.NotHeldException;
+import dev.highlander.Term;
+import dev.highlander.internal.supervisor.ChildThreads;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Subscription;
+import dev.highlander.time.Time;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a job's task, on a thread of its own. */
+final class RunThread implements Run {
+    private final OpenJob job;
+    private final RunRecord entry;
+    private final Term term;
+    private final Listener listener;
+    private final Set<Thread> adopted = ConcurrentHashMap.newKeySet();
+
+    // Guarded by this.
+    private @Nullable Thread thread;
+    private @Nullable String interrupted;
+    private boolean returned;
+
+    /** Gets the end of a run, on any thread. */
+    interface Listener {
+        void ended(RunThread run, Outcome outcome, String detail);
+    }
+
+    RunThread(OpenJob job, RunRecord entry, Term term, Listener listener) {
+        this.job = job;
+        this.entry = entry;
+        this.term = term;
+        this.listener = listener;
+    }
+
+    /** {@code time} is the clock of the singleton's child, which knows its class loader and its thread factory. */
+    void start(Time time) {
+        try {
+            Time threads = job.spec()
+                    .threads()
+                    .map(factory -> ChildThreads.of(time, factory, null))
+                    .orElse(time);
+            threads.fork(job.label(), this::run);
+        } catch (Throwable t) { // no thread is available
+            JobLog.failed(job.label(), entry, t);
+            listener.ended(this, Outcome.FAILED, t.getClass().getName());
+        }
+    }
+
+    private void run() {
+        Throwable failure = null;
+        String cut;
+        try {
+            synchronized (this) {
+                thread = Thread.currentThread();
+                cut = interrupted;
+            }
+            if (cut == null) {
+                term.ensureHeld(); // the process may have been frozen since the record was written
+                job.spec().task().run(this);
+            }
+        } catch (Throwable t) {
+            failure = t;
+        }
+        synchronized (this) {
+            returned = true;
+            cut = interrupted;
+        }
+        Thread.interrupted(); // the interrupt was meant for the task
+        if (cut == null && failure instanceof NotHeldException && !term.isHeld()) {
+            cut = "its key is lost";
+        }
+        try {
+            if (failure != null) {
+                report(failure, cut != null);
+            }
+        } finally {
+            if (cut != null) {
+                listener.ended(this, Outcome.LOST, cut);
+            } else if (failure != null) {
+                listener.ended(this, Outcome.FAILED, failure.getClass().getName());
+            } else {
+                listener.ended(this, Outcome.SUCCEEDED, "");
+            }
+        }
+    }
+
+    /** An error after an interrupt is only its echo, and the interrupt has its own line in the log. */
+    private void report(Throwable failure, boolean isEcho) {
+        JobSpec spec = job.spec();
+        if (isEcho) {
+            JobLog.endedByInterrupt(job.label(), failure);
+        } else if (spec.errorHandler().isEmpty()) {
+            JobLog.failed(job.label(), entry, failure);
+        } else {
+            try {
+                spec.errorHandler().get().accept(this, failure);
+            } catch (Throwable t) {
+                JobLog.failed(job.label(), entry, t);
+            }
+        }
+    }
+
+    /** Interrupts the task, unless it has returned. {@code why} becomes the detail of the run. */
+    synchronized void interrupt(String why) {
+        if (!returned) {
+            interrupted = interrupted == null ? why : interrupted;
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+    }
+
+    /** Ends a run whose task has called {@link System#exit}, and so never returns. */
+    void exits() {
+        listener.ended(this, Outcome.LOST, "it called System.exit");
+    }
+
+    synchronized Optional<Thread> thread() {
+        return Optional.ofNullable(thread);
+    }
+
+    synchronized boolean owns(Thread other) {
+        return other == thread || adopted.contains(other);
+    }
+
+    @Override
+    public String job() {
+        return job.spec().name();
+    }
+
+    @Override
+    public Instant tick() {
+        return entry.tick();
+    }
+
+    @Override
+    public int attempt() {
+        return entry.attempt();
+    }
+
+    @Override
+    public boolean isByHand() {
+        return entry.byHand();
+    }
+
+    @Override
+    public Term term() {
+        return term;
+    }
+
+    @Override
+    public Subscription adoptThread() {
+        Thread current = Thread.currentThread();
+        adopted.add(current);
+        return () -> adopted.remove(current);
+    }
+
+    @Override
+    public String toString() {
+        return "run of " + job.label() + " for " + entry.tick();
+    }
+}

@@ -1,0 +1,145 @@
+package dev.highlander;
+
+import static dev.highlander.job.RunRecord.Outcome.LOST;
+import static dev.highlander.job.RunRecord.Outcome.SKIPPED;
+import static dev.highlander.job.RunRecord.Outcome.SUCCEEDED;
+import static dev.highlander.job.RunRecord.Outcome.TIMED_OUT;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Loss;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.ManualTime;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Runs that take their time, on real threads and in virtual time. */
+class HungJobTest {
+    private static final Schedule EACH_MINUTE = Schedule.cron("* * * * *");
+
+    private final ManualTime time = ManualTime.withThreads();
+    private final FakeLocks locks = FakeLocks.withoutLease(time).automatic();
+    private final Highlander highlander = Highlander.with(locks).withoutShutdownHook();
+    private final Semaphore answer = new Semaphore(0);
+    private final AtomicInteger begun = new AtomicInteger();
+
+    @AfterEach
+    void stopAll() {
+        answer.release(100);
+        highlander.singletons().forEach(each -> ((OpenSingleton) each).beginToClose());
+        time.runUntil(() -> highlander.jobs().isEmpty());
+        time.close();
+    }
+
+    private void hang(Run run) {
+        begun.incrementAndGet();
+        answer.acquireUninterruptibly();
+    }
+
+    private Singleton startAndReachFirstTick(JobSpec first, JobSpec... more) {
+        Singleton singleton = highlander.start(highlander.jobs("shop", first, more));
+        time.runUntil(() -> locks.jobRecords().readAll().size() == more.length + 1);
+        time.advance(ofMinutes(1));
+        time.runUntil(() -> begun.get() == 1);
+        return singleton;
+    }
+
+    private JobStatus status(String name) {
+        return highlander.jobs().stream()
+                .filter(job -> job.name().equals(name))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private void awaitHistory(String name, Outcome... newestFirst) {
+        time.runUntil(() ->
+                status(name).history().stream().map(RunRecord::outcome).toList().equals(List.of(newestFirst)));
+    }
+
+    @Test
+    void a_hung_run_is_overdue_and_harms_no_other_job() {
+        startAndReachFirstTick(
+                JobSpec.of("prices", EACH_MINUTE, this::hang), JobSpec.of("invoices", EACH_MINUTE, run -> {}));
+        awaitHistory("invoices", SUCCEEDED);
+
+        time.advance(ofMinutes(1));
+
+        awaitHistory("invoices", SUCCEEDED, SUCCEEDED);
+        awaitHistory("prices", SKIPPED, Outcome.RUNNING);
+        assertThat(status("prices").overdue()).isTrue();
+        assertThat(status("invoices").overdue()).isFalse();
+    }
+
+    @Test
+    void a_run_that_has_timed_out_keeps_its_key_and_nothing_begins_before_its_end() {
+        Singleton shop = startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, this::hang)
+                .timeLimit(ofSeconds(10))
+                .retries(1));
+
+        time.advance(ofSeconds(90));
+        awaitHistory("prices", SKIPPED, TIMED_OUT);
+        assertThat(begun).hasValue(1);
+        assertThat(shop.isRunning()).isTrue();
+
+        answer.release();
+        time.runUntil(() -> status("prices").running().isEmpty());
+        time.advance(ofSeconds(10));
+        time.runUntil(() -> begun.get() == 2);
+    }
+
+    @Test
+    void jobs_of_a_group_take_turns() {
+        startAndReachFirstTick(
+                JobSpec.of("first", EACH_MINUTE, this::hang).group("one"),
+                JobSpec.of("second", EACH_MINUTE, this::hang).group("one"));
+        time.advance(ofSeconds(50));
+        assertThat(status("second").history()).isEmpty();
+
+        answer.release(2);
+
+        awaitHistory("second", SUCCEEDED);
+    }
+
+    @Test
+    void an_orderly_stop_lets_the_run_finish_and_records_it() {
+        Singleton shop = startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, this::hang));
+
+        shop.stepDown(ofMinutes(10));
+        time.advance(ofSeconds(20));
+        assertThat(shop.state()).isEqualTo(State.STOPPING);
+        answer.release();
+
+        time.runUntil(() -> shop.state() == State.STANDBY);
+        assertThat(locks.jobRecords().readAll().values())
+                .singleElement()
+                .asString()
+                .contains(" succeeded ");
+    }
+
+    @Test
+    void a_lost_key_interrupts_the_run_at_once() {
+        Singleton shop = startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, run -> {
+            begun.incrementAndGet();
+            new CountDownLatch(1).await();
+        }));
+
+        locks.lose(Key.of("shop"), Loss.DISCONNECTED);
+
+        awaitHistory("prices", LOST);
+        time.runUntil(shop::isRunning);
+        assertThat(begun).hasValue(1);
+    }
+}

@@ -1,0 +1,265 @@
+package dev.highlander;
+
+import static dev.highlander.job.RunRecord.Outcome.FAILED;
+import static dev.highlander.job.RunRecord.Outcome.MISSED;
+import static dev.highlander.job.RunRecord.Outcome.SKIPPED;
+import static dev.highlander.job.RunRecord.Outcome.SUCCEEDED;
+import static dev.highlander.job.RunRecord.Outcome.UNKNOWN;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.Schedule;
+import dev.highlander.testkit.ManualTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Jobs on several nodes, in virtual time. Their runs take no time; {@link HungJobTest} has those that do. */
+class JobsTest {
+    private final ManualTime time = ManualTime.create();
+    private final Instant midnight = time.instant();
+    private final SharedLocks shared = new SharedLocks(time);
+    private final List<String> runs = new ArrayList<>();
+    private final List<Highlander> nodes = new ArrayList<>();
+    private final JobSpec hourly = JobSpec.of("report", Schedule.cron("@hourly"), this::note);
+
+    @AfterEach
+    void stopAll() {
+        nodes.forEach(this::stop);
+        time.close();
+    }
+
+    private void note(Run run) {
+        runs.add(
+                run.term().node() + " " + Duration.between(midnight, run.tick()).toMinutes());
+    }
+
+    private Highlander node(String name, JobSpec job) {
+        Highlander node = Highlander.with(shared.open(name)).withoutShutdownHook();
+        nodes.add(node);
+        node.schedule(job);
+        time.runUntilIdle();
+        return node;
+    }
+
+    private void stop(Highlander node) {
+        node.singletons().forEach(each -> ((OpenSingleton) each).beginToClose());
+        time.advance(ofSeconds(1));
+    }
+
+    private void until(Duration afterMidnight) {
+        time.advance(Duration.between(time.instant(), midnight.plus(afterMidnight)));
+    }
+
+    private static JobStatus status(Highlander node) {
+        return node.jobs().get(0);
+    }
+
+    @ParameterizedTest(name = "stored: {0}")
+    @ValueSource(booleans = {true, false})
+    void each_tick_runs_on_one_node_and_every_node_reports_it(boolean stored) {
+        shared.store.storeJobRecords(stored);
+        Highlander a = node("a", hourly);
+        Highlander b = node("b", hourly);
+
+        until(ofMinutes(121));
+
+        assertThat(runs).containsExactly("a 60", "a 120");
+        for (Highlander each : List.of(a, b)) {
+            assertThat(status(each).lastSuccess()).contains(midnight.plus(ofHours(2)));
+            assertThat(status(each).next()).contains(midnight.plus(ofHours(3)));
+            assertThat(status(each).stored()).isEqualTo(stored);
+            assertThat(status(each).overdue()).isFalse();
+        }
+        assertThat(status(a).counts()).isEqualTo(Map.of(SUCCEEDED, 2L));
+    }
+
+    @ParameterizedTest(name = "stored: {0}")
+    @ValueSource(booleans = {true, false})
+    void a_tick_that_is_due_during_a_handover_runs_late(boolean stored) {
+        shared.store.storeJobRecords(stored);
+        Highlander a = node("a", hourly);
+        node("b", hourly);
+        until(ofHours(1).minusMillis(8));
+
+        stop(a);
+
+        assertThat(runs).containsExactly("b 60");
+    }
+
+    @Test
+    void a_tick_without_proof_is_unknown() {
+        shared.store.storeJobRecords(false);
+        Highlander a = node("a", hourly);
+        Highlander b = node("b", hourly);
+        until(ofHours(1).minusSeconds(2));
+
+        shared.kill("a");
+        stop(a);
+        until(ofMinutes(61));
+
+        assertThat(runs).isEmpty();
+        assertThat(status(b).history()).extracting(RunRecord::outcome).containsExactly(UNKNOWN);
+    }
+
+    @ParameterizedTest(name = "stored: {0}")
+    @ValueSource(booleans = {true, false})
+    void a_daily_rate_goes_on_through_a_deployment(boolean stored) {
+        shared.store.storeJobRecords(stored);
+        JobSpec daily = JobSpec.of("mail", Schedule.fixedRate(ofDays(1)), this::note);
+        Highlander old = node("old", daily);
+        until(ofHours(5));
+        node("new", daily);
+        time.advance(ofSeconds(1));
+
+        stop(old);
+        until(ofHours(25));
+
+        assertThat(runs).containsExactly("old 0", "new 1440");
+    }
+
+    @Test
+    void a_rate_can_begin_anew_in_each_term() {
+        JobSpec daily = JobSpec.of("mail", Schedule.fixedRate(ofDays(1)).anewEachTerm(), this::note);
+        Highlander old = node("old", daily);
+        node("new", daily);
+        until(ofHours(5));
+
+        stop(old);
+
+        assertThat(runs).containsExactly("old 0", "new 300");
+    }
+
+    @Test
+    void ticks_of_a_long_outage_are_missed_and_only_the_latest_is_caught_up() {
+        stop(node("a", hourly));
+        until(ofMinutes(190));
+        Highlander b = node("b", hourly);
+        assertThat(runs).isEmpty();
+        stop(b);
+        until(ofMinutes(310));
+
+        Highlander c = node("c", hourly.catchUp(ofHours(1)));
+
+        assertThat(runs).containsExactly("c 300");
+        assertThat(status(c).history())
+                .extracting(RunRecord::outcome, RunRecord::ticks)
+                .containsExactly(tuple(SUCCEEDED, 1L), tuple(MISSED, 1L), tuple(MISSED, 3L));
+    }
+
+    @Test
+    void a_changed_schedule_has_missed_nothing() {
+        stop(node("a", hourly));
+        until(ofMinutes(190));
+
+        Highlander b = node(
+                "b",
+                JobSpec.of("report", Schedule.cron("5 * * * *"), this::note).catchUp(ofDays(1)));
+
+        assertThat(runs).isEmpty();
+        assertThat(status(b).history()).isEmpty();
+    }
+
+    @Test
+    void a_pause_skips_ticks_and_is_not_overdue() {
+        shared.store.storeJobRecords(false);
+        Highlander a = node("a", hourly.catchUp(ofDays(1)));
+        time.advance(ofSeconds(5));
+        a.locks().messages().orElseThrow().send("standstill key report 5000 passing anna");
+        until(ofMinutes(130));
+        assertThat(status(a).overdue()).isFalse();
+
+        a.locks().messages().orElseThrow().send("go key report 6000 anna");
+        until(ofMinutes(140));
+
+        assertThat(runs).isEmpty();
+        assertThat(status(a).history())
+                .extracting(RunRecord::outcome, RunRecord::ticks)
+                .containsExactly(tuple(SKIPPED, 2L));
+    }
+
+    @Test
+    void a_failed_run_is_retried_with_its_tick() {
+        List<Throwable> errors = new ArrayList<>();
+        JobSpec failing = JobSpec.of("report", Schedule.cron("@hourly"), run -> {
+            note(run);
+            throw new IllegalStateException("password=secret");
+        });
+        Highlander a = node("a", failing.retries(2).errorHandler((run, error) -> errors.add(error)));
+
+        until(ofMinutes(70));
+
+        assertThat(runs).containsExactly("a 60", "a 60", "a 60");
+        assertThat(errors).hasSize(3);
+        assertThat(status(a).unsuccessfulSince()).contains(midnight.plus(ofHours(1)));
+        assertThat(status(a).history())
+                .extracting(RunRecord::outcome, RunRecord::attempt, RunRecord::detail)
+                .containsExactly(
+                        tuple(FAILED, 3, "java.lang.IllegalStateException"),
+                        tuple(FAILED, 2, "java.lang.IllegalStateException"),
+                        tuple(FAILED, 1, "java.lang.IllegalStateException"));
+    }
+
+    @Test
+    void no_tick_begins_without_its_record_and_the_status_says_why() {
+        Highlander a = node("a", hourly);
+        until(ofMinutes(59));
+
+        shared.store.cutOff();
+        until(ofHours(1).plusSeconds(10));
+        assertThat(runs).isEmpty();
+        assertThat(status(a).problem()).isPresent();
+
+        shared.store.reconnect();
+        time.advance(ofSeconds(1));
+        assertThat(runs).containsExactly("a 60");
+        assertThat(status(a).problem()).isEmpty();
+    }
+
+    @Test
+    void a_standby_reports_a_job_that_the_holder_does_not_have() {
+        node("a", JobSpec.of("report", Schedule.cron("@hourly"), this::note));
+        Highlander b = Highlander.with(shared.open("b")).withoutShutdownHook();
+        nodes.add(b);
+        b.start(b.jobs("report", hourly, JobSpec.of("second", Schedule.cron("@hourly"), this::note)));
+
+        until(ofMinutes(62));
+
+        assertThat(b.jobs())
+                .extracting(JobStatus::name, JobStatus::overdue)
+                .containsExactly(tuple("report", false), tuple("second", true));
+    }
+
+    @Test
+    void the_history_is_bounded() {
+        Highlander a = node("a", JobSpec.of("poll", Schedule.fixedDelay(ofSeconds(1)), this::note));
+
+        time.advance(ofMinutes(1));
+
+        assertThat(runs).hasSize(61);
+        assertThat(status(a).history()).hasSize(20);
+    }
+
+    @Test
+    void two_jobs_of_one_key_need_two_names() {
+        Highlander a = node("a", hourly);
+
+        assertThatThrownBy(() -> a.start(a.jobs("both", hourly, hourly))).hasMessageContaining("called report");
+    }
+}
