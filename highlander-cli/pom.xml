@@ -94,6 +94,11 @@
       <artifactId>highlander-embedded-postgres</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Stands for databases whose driver highlander does not bring. -->
     <dependency>
       <groupId>com.h2database</groupId>

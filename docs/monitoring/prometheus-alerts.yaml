@@ -39,6 +39,23 @@ groups:
         annotations:
           summary: "The child of {{ $labels.key }} on {{ $labels.instance }} ignores its stop."
           description: "Its key is kept until it ends, so no other node runs it. For a Java child, take a thread dump, restart that process, and make the child end when it is interrupted. A command is stuck in the kernel: check its disks and mounts."
+      # min() takes the node that knows the most. Raise the hour for a job that takes longer.
+      - alert: HighlanderJobNotSucceeded
+        expr: min by (namespace, job, key, name) (highlander_job_unsuccessful_seconds) > 3600
+          unless on (namespace, job, key) highlander_paused == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "The job {{ $labels.name }} of {{ $labels.job }} has not succeeded in time."
+          description: "It was due {{ $value | humanizeDuration }} ago, and no run has succeeded since. highlander history shows whether it failed, hangs or missed its tick. highlander start runs it now."
+      - alert: HighlanderJobOverdue
+        expr: min by (namespace, job, key, name) (highlander_job_overdue) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A tick of the job {{ $labels.name }} of {{ $labels.job }} is overdue."
+          description: "An earlier run has not ended, or no node runs the job. The log of each node says which. Give a job that can hang a time limit."
       - alert: HighlanderLockServiceNotReady
         expr: highlander_ready == 0
         for: 1m

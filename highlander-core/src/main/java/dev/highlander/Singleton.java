@@ -1,5 +1,7 @@
 package dev.highlander;
 
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.ChildCounts;
@@ -41,6 +43,16 @@ public interface Singleton extends AutoCloseable {
      * <p>Ask again for each call. The service may be stopped, and started on another node, at any time.
      */
     default <T> Optional<T> service(Class<T> type) {
+        return Optional.empty();
+    }
+
+    /** The status of each job of this singleton, also on a standby. Empty unless its child {@linkplain Highlander#jobs(String, JobSpec, JobSpec...) runs jobs}. */
+    default List<JobStatus> jobs() {
+        return List.of();
+    }
+
+    /** The status of the job called {@code name}, if this singleton has it. */
+    default Optional<JobStatus> job(String name) {
         return Optional.empty();
     }
 

@@ -10,6 +10,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
+import dev.highlander.time.Time;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -45,6 +46,16 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code highlander.takeover}: the time from a grant until the child ran here, the settle included
  * </ul>
  *
+ * For each job, tagged {@code key} and {@code name}, on the holder and on standbys:
+ *
+ * <ul>
+ *   <li>{@code highlander.job.last.success}, {@code highlander.job.next.tick}: times since 1970, or NaN if there is none
+ *   <li>{@code highlander.job.unsuccessful}: the age of the earliest tick since the last success, or 0
+ *   <li>{@code highlander.job.overdue}, {@code highlander.job.running}, {@code highlander.job.problem}: 1 or 0, as in
+ *       {@link dev.highlander.job.JobStatus}
+ *   <li>{@code highlander.job.ticks}, tagged {@code outcome}: the ticks and retries that this node has accounted for
+ * </ul>
+ *
  * For the lock service:
  *
  * <ul>
@@ -62,6 +73,7 @@ import java.util.concurrent.TimeUnit;
 public final class HighlanderMetrics implements SingletonListener, AutoCloseable {
     private final MeterRegistry registry;
     private final Tags tags;
+    private final Time time;
     private final Map<Key, KeyMeters> keys = new HashMap<>(); // guarded by itself
     private final Timer checks;
     private final DistributionSummary used;
@@ -72,6 +84,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
     private HighlanderMetrics(MeterRegistry registry, Locks locks, Tags tags) {
         this.registry = registry;
         this.tags = tags;
+        this.time = locks.time();
         gauges.add(
                 Gauge.builder("highlander.ready", locks, of -> of.condition().phase() == Condition.Phase.READY ? 1 : 0)
                         .description("Whether the lock service grants claims of this node")
@@ -118,7 +131,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
     @Override
     public void opened(Singleton singleton) {
         synchronized (keys) {
-            keys.computeIfAbsent(singleton.key(), key -> new KeyMeters(registry, tags.and("key", key.toString())))
+            keys.computeIfAbsent(singleton.key(), key -> new KeyMeters(registry, tags.and("key", key.toString()), time))
                     .add(singleton);
         }
         singleton.closed().whenComplete((exit, broken) -> {

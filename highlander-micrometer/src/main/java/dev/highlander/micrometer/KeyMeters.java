@@ -4,6 +4,7 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Transition;
+import dev.highlander.time.Time;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -12,7 +13,10 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Predicate;
@@ -28,11 +32,14 @@ final class KeyMeters {
     private final Tags tags;
     private final Set<Singleton> open = new CopyOnWriteArraySet<>();
     private final List<Meter> gauges = new ArrayList<>();
+    private final Map<Singleton, List<JobMeters>> jobs = new HashMap<>();
+    private final Time time;
     private final Timer settle;
     private final Timer takeover;
     private volatile @Nullable Instant grantedAt;
 
-    KeyMeters(MeterRegistry registry, Tags tags) {
+    KeyMeters(MeterRegistry registry, Tags tags, Time time) {
+        this.time = time;
         this.registry = registry;
         this.tags = tags;
         gauge("highlander.held", "Whether this node holds the key", Tags.empty(), of -> of.isAnyIn(KeyMeters::holds));
@@ -82,9 +89,15 @@ final class KeyMeters {
 
     void add(Singleton singleton) {
         open.add(singleton);
+        jobs.put(
+                singleton,
+                singleton.jobs().stream()
+                        .map(job -> new JobMeters(registry, tags, time, singleton, job.name()))
+                        .toList());
     }
 
     boolean removeAndIsLast(Singleton singleton) {
+        Optional.ofNullable(jobs.remove(singleton)).ifPresent(meters -> meters.forEach(JobMeters::close));
         return open.remove(singleton) && open.isEmpty();
     }
 
@@ -114,6 +127,8 @@ final class KeyMeters {
 
     void close() {
         gauges.forEach(registry::remove);
+        jobs.values().forEach(meters -> meters.forEach(JobMeters::close));
+        jobs.clear();
         open.clear();
     }
 }

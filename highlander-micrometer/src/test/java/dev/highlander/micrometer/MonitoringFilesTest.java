@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Highlander;
 import dev.highlander.guide.MonitoredNode;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -156,7 +157,7 @@ class MonitoringFilesTest {
 
         assertThat(Files.readString(test))
                 .contains(alerts().stream()
-                        .map(rule -> ".fires(\"" + rule.get("alert") + "\")")
+                        .map(rule -> ".fires(\"" + rule.get("alert") + "\"")
                         .toList());
     }
 
@@ -240,7 +241,7 @@ class MonitoringFilesTest {
         return rules;
     }
 
-    /** After one problem, one grant, one run and one conflict. */
+    /** With a job, and after one problem, one grant, one run and one conflict. */
     private static String scrape() throws Exception {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         try (ManualTime time = ManualTime.running();
@@ -248,11 +249,16 @@ class MonitoringFilesTest {
             locks.automatic();
             locks.condition(new Condition(Condition.Phase.READY, Optional.of(new Condition.Problem("ANY", "", ""))));
             Highlander highlander = MonitoredNode.highlander(locks, registry).withoutShutdownHook();
-            try (var singleton = highlander.start(ChildSpec.task("relay", () -> new CountDownLatch(1).await()))) {
+            try (var singleton = highlander.start(ChildSpec.task("relay", () -> new CountDownLatch(1).await()));
+                    var job = highlander.schedule("report", Schedule.cron("@daily"), run -> {})) {
+                assertThat(job.awaitRunning(Duration.ofMinutes(2))).isTrue();
                 assertThat(singleton.awaitRunning(Duration.ofMinutes(2))).isTrue();
                 locks.lose(Key.of("relay"), Loss.CONFLICT);
-                time.runUntil(
-                        () -> registry.get("highlander.conflicts").counter().count() > 0);
+                time.runUntil(() -> registry.get("highlander.conflicts")
+                                .tag("key", "relay")
+                                .counter()
+                                .count()
+                        > 0);
                 return registry.scrape();
             }
         }

@@ -10,7 +10,7 @@ record Scrape(Map<String, Double> samples) {
     static Scrape of(String instance, String text) {
         String target = "{job=\"shop\",instance=\"" + instance + "\"";
         return new Scrape(text.lines()
-                .filter(line -> line.startsWith("highlander_"))
+                .filter(line -> line.startsWith("highlander_") && !line.endsWith(" NaN"))
                 .map(line -> line.contains("{") ? line.replace("{", target + ",") : line.replace(" ", target + "} "))
                 .map(line -> line.split(" (?=\\S+$)", 2))
                 .collect(Collectors.toMap(parts -> parts[0], parts -> Double.valueOf(parts[1]))));

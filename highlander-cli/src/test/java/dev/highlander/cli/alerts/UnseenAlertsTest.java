@@ -12,12 +12,15 @@ import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.cluster.Detection;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Node;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +30,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.jgroups.protocols.TCPPING;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -320,6 +325,46 @@ class UnseenAlertsTest {
 
         timeline.then(ofMinutes(16), over).fires("HighlanderCrashLoop");
         timeline.then(ofMinutes(10), over);
+        timeline.verify(directory);
+    }
+
+    /** The clock of these nodes is turned by hand, because the alerts are about hours. */
+    @Test
+    void a_job_that_fails_or_hangs_has_not_succeeded_in_time() throws Exception {
+        BlockingQueue<Boolean> succeeds = new LinkedBlockingQueue<>();
+        ManualTime time = ManualTime.running();
+        opened.push(time);
+        FakeLocks locks = FakeLocks.withoutLease(time).automatic();
+        ScrapedNode a = discardLater(new JavaNode(
+                Highlander.with(locks),
+                false,
+                (highlander, child) -> highlander.schedule(KEY, Schedule.cron("0 */2 * * *"), run -> {
+                    if (!succeeds.take()) {
+                        throw new IOException("on purpose");
+                    }
+                })));
+        time.runUntil(() -> !locks.jobRecords().readAll().isEmpty());
+        timeline.then(ofMinutes(10), a.await("running"));
+
+        succeeds.add(false);
+        time.advance(ofHours(2));
+        timeline.then(
+                ofMinutes(10), a.await(scrape -> scrape.sum("highlander_job_ticks_total", "outcome=failed") == 1));
+        time.advance(ofMinutes(61));
+        timeline.then(ofMinutes(10), a.scrape()).fires("HighlanderJobNotSucceeded");
+
+        succeeds.add(true);
+        time.advance(ofMinutes(59));
+        timeline.then(ofMinutes(10), a.await(scrape -> scrape.sum("highlander_job_unsuccessful_seconds") == 0));
+
+        time.advance(ofHours(2));
+        a.await(scrape -> scrape.sum("highlander_job_running") == 1);
+        time.advance(ofHours(2).plusMinutes(1));
+        Scrape hung = a.await(scrape -> scrape.sum("highlander_job_overdue") == 1);
+        succeeds.add(true);
+        timeline.then(ofMinutes(5), hung).fires("HighlanderJobNotSucceeded");
+        timeline.then(ofMinutes(5), hung).fires("HighlanderJobOverdue", "HighlanderJobNotSucceeded");
+
         timeline.verify(directory);
     }
 

@@ -49,7 +49,7 @@ public final class Cron {
         }
     }
 
-    /** @throws IllegalArgumentException if the expression is wrong, or names a date that never comes */
+    /** Throws an {@link IllegalArgumentException} if the expression is wrong, or names a date that never comes. */
     public static Cron parse(String expression) {
         if (expression.length() > LONGEST_EXPRESSION) {
             throw new IllegalArgumentException("The cron expression " + quoted(expression.substring(0, 40) + "...")

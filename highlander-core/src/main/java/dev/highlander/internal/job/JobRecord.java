@@ -146,7 +146,9 @@ public record JobRecord(
         if (changed.outcome() == Outcome.SUCCEEDED) {
             return new JobRecord(key, name, schedule, term, ending, due, retryAt, Optional.of(changed), NEVER, entries);
         }
-        long since = changed.byHand() ? owed : Math.min(owed, changed.tick().toEpochMilli());
+        long since = changed.byHand() || changed.outcome() == Outcome.SKIPPED
+                ? owed
+                : Math.min(owed, changed.tick().toEpochMilli());
         return new JobRecord(key, name, schedule, term, ending, due, retryAt, lastSuccess, since, entries);
     }
 

@@ -5,6 +5,9 @@ import dev.highlander.SingletonListener;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Term;
+import dev.highlander.internal.job.JobsStart;
+import dev.highlander.internal.job.OpenJob;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.lock.Subscription;
@@ -41,6 +44,25 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     @Override
     public <T> Optional<T> service(Class<T> type) {
         return runner.startedService().filter(type::isInstance).map(type::cast);
+    }
+
+    @Override
+    public List<JobStatus> jobs() {
+        return openJobs().stream().map(OpenJob::status).toList();
+    }
+
+    @Override
+    public Optional<JobStatus> job(String name) {
+        return openJobs().stream()
+                .filter(job -> job.spec().name().equals(name))
+                .findFirst()
+                .map(OpenJob::status);
+    }
+
+    private List<OpenJob> openJobs() {
+        return runner.spec().start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart jobs
+                ? jobs.open()
+                : List.of();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.highlander.compatibility;
 
 import dev.highlander.Highlander;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.micrometer.HighlanderMetrics;
@@ -49,6 +50,7 @@ class PromisedMetricsTest {
         locks.grant(key);
         time.runUntilIdle();
         child.ended.complete(Exit.completed());
+        highlander.schedule("relay", Schedule.cron("@daily"), run -> {});
         time.runUntilIdle();
 
         SortedSet<String> lines = new TreeSet<>();
