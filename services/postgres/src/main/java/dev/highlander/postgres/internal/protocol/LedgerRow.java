@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last term of a lock, as the ledger has it.
  *
+ * @param token its token
  * @param end how it ended
  * @param lease the lease of its node
  * @param written the server history in which the term's start was written. An end in another history does not count
  */
-public record LedgerRow(LedgerTerm.Outcome end, Lease lease, Lineage written) {
+public record LedgerRow(long token, LedgerTerm.Outcome end, Lease lease, Lineage written) {
     /** Reads the column {@code how}. */
     public static LedgerTerm.Outcome outcomeOf(@Nullable String how) {
         return how == null

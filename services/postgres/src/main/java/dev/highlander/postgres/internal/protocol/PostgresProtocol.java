@@ -260,6 +260,12 @@ public class PostgresProtocol {
         return lastHeard.token(lock, holder);
     }
 
+    /** The token of the term before a startable hold, if no other term can have started a child in between. */
+    public OptionalLong previousToken(long hold) {
+        Tenure held = tenures.get(hold);
+        return held == null || held.previous == 0 ? OptionalLong.empty() : OptionalLong.of(held.previous);
+    }
+
     /** The greatest token that others have announced for keys wanted here; empty if this node waits for no key. */
     public OptionalLong tokenToExceed() {
         return contests.size() > tenures.size() ? OptionalLong.of(latestToken) : OptionalLong.empty();
@@ -384,6 +390,7 @@ public class PostgresProtocol {
         markDue = 0;
         for (Tenure held : tenures.in(Phase.GRANTED)) {
             held.after = lastHeard.lastProcess(held.lock);
+            held.previous = rules.previous(lastHeard.of(held.lock));
             boolean evidence = rules.isEvidence(lastHeard.of(held.lock));
             if (keepsLedger && !evidence && !isCertified(held)) {
                 tenures.become(held, Phase.HEARD);
@@ -395,6 +402,9 @@ public class PostgresProtocol {
 
     private void read(LedgerView ledger, long now) {
         for (Tenure held : tenures.in(Phase.READING)) {
+            if (held.previous == 0) {
+                held.previous = rules.previous(ledger, held.lock);
+            }
             settle(held, rules.leaseLeft(ledger, held.lock, lease), now);
         }
     }

@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.lock.Lease;
+import dev.highlander.postgres.LedgerTerm.Outcome;
 import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.protocol.LastHeard.Said;
 import dev.highlander.spi.Sent;
@@ -103,6 +104,20 @@ public class PostgresRules {
      */
     long opensAt(Lease ceiling, long connectedAt) {
         return connectedAt + ceiling.settle();
+    }
+
+    /**
+     * Returns the token of the term before a grant, or 0. Every term sends {@code run} before its child starts, so no child has
+     * started since the last message before the mark.
+     */
+    long previous(@Nullable Said last) {
+        return last == null ? 0 : last.token();
+    }
+
+    /** The same by the ledger. After a promotion or a restore, later rows may be missing. A restored row counts as lost. */
+    long previous(LedgerView ledger, LockId lock) {
+        LedgerRow row = ledger.last().get(lock);
+        return row == null || row.end() == Outcome.LOST || !ledger.present().equals(row.written()) ? 0 : row.token();
     }
 
     /** Rule 8: only an orderly end of a connection points to a death. A firewall or another machine can cause a reset. */

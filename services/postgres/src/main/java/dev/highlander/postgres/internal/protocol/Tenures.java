@@ -35,6 +35,8 @@ final class Tenures {
         Announcement by;
 
         long token;
+        /** The token of the term before this one; 0 if it is not certain. */
+        long previous;
         /** Whether the claimant has been notified of the grant. */
         boolean told;
 

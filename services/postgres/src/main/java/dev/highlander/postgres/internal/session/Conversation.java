@@ -349,7 +349,7 @@ public final class Conversation {
                 grantsByHold.computeIfPresent(
                         startable.hold(),
                         (hold, about) -> new Granted(about.hold, about.lock, Optional.of(time.instant())));
-                claimants.startable(startable.hold(), startable.token());
+                claimants.startable(startable.hold(), startable.token(), protocol.previousToken(startable.hold()));
             } else if (action instanceof Action.Lose lost) {
                 claimants.lost(lost.hold(), lost.why());
             } else if (action instanceof Action.Trust check) {

@@ -101,7 +101,7 @@ final class LedgerRequests {
 
     private static LedgerRow row(ResultSet rows) throws SQLException {
         Lineage written = new Lineage(rows.getLong(9), rows.getLong(10));
-        return new LedgerRow(LedgerRow.outcomeOf(rows.getString(7)), lease(rows.getInt(8)), written);
+        return new LedgerRow(rows.getLong(12), LedgerRow.outcomeOf(rows.getString(7)), lease(rows.getInt(8)), written);
     }
 
     private static Lease lease(int millis) {

@@ -69,7 +69,7 @@ public record LedgerSql(
         return "with present as materialized (select case when pg_is_in_recovery() then 0 else " + timeline
                 + " end as timeline) select present.timeline, n.system_id, n.timeline, n.lease_millis,"
                 + " n.started is not null, r.i, case when r.token <= n.term then 'lost' else r.how end,"
-                + " r.lease_millis, r.system_id, r.timeline, n.tableoid from present"
+                + " r.lease_millis, r.system_id, r.timeline, n.tableoid, r.token from present"
                 + " left join " + ledger + " n on n.objsubid = 0 left join (select k.i, o.* from " + Sql.LOCKS
                 + " cross join lateral " + last + " o) r on true";
     }

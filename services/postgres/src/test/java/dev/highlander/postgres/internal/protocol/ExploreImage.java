@@ -89,6 +89,8 @@ final class ExploreImage extends Image {
         rule(NUMBER, "TrySchedule.nextLook", "PostgresProtocol.toldUpTo");
         rule(SKIP, "Tenures.byPhase", "Tenures.givenUp", "Tenures.digest");
         rule(SKIP, "LastHeard.latest", "LastHeard.runners");
+        // Only jobs read it.
+        rule(SKIP, "Tenure.previous", "ServiceHold.previousToken", "LedgerRow.token");
         // What the ledger tells people.
         rule(SKIP, "Conversation.keysByLock", "Conversation.endings");
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");

@@ -76,7 +76,7 @@ final class ExploreLedger {
                 ? Map.of()
                 : Map.of(
                         ExploreNode.LOCK,
-                        new LedgerRow(Outcome.values()[end - 1], lease, (view & PRESENT) != 0 ? NOW : BEFORE));
+                        new LedgerRow(0, Outcome.values()[end - 1], lease, (view & PRESENT) != 0 ? NOW : BEFORE));
         return new LedgerView(NOW, (view & IS_OPEN) != 0 ? NOW : null, lease, last);
     }
 

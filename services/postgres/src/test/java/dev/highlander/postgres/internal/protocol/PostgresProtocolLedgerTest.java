@@ -23,7 +23,7 @@ class PostgresProtocolLedgerTest {
     private final HandTurned node = HandTurned.keepingLedger(CEILING);
 
     private static LedgerView says(Outcome end, Lineage written) {
-        return new LedgerView(HERE, null, CEILING, Map.of(KEY, new LedgerRow(end, SHORT, written)));
+        return new LedgerView(HERE, null, CEILING, Map.of(KEY, new LedgerRow(7, end, SHORT, written)));
     }
 
     private static LedgerView saysNothing(Lineage open) {

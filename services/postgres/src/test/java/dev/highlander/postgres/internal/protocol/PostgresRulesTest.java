@@ -48,7 +48,7 @@ class PostgresRulesTest {
     void tells_what_lease_an_earlier_child_may_have_left(
             LedgerTerm.Outcome end, String written, String open, int own, int left, String why) {
         Map<LockId, LedgerRow> last =
-                end == null ? Map.of() : Map.of(KEY, new LedgerRow(end, lease(5), lineage(written)));
+                end == null ? Map.of() : Map.of(KEY, new LedgerRow(7, end, lease(5), lineage(written)));
         LedgerView view = new LedgerView(lineage("7/3"), lineage(open), lease(30), last);
 
         assertThat(new PostgresRules().leaseLeft(view, KEY, lease(own)))

@@ -4,6 +4,7 @@ import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
+import java.util.OptionalLong;
 
 /** A real hold under observation, and the mistakes that can be made about it. */
 final class SimHold implements Hold {
@@ -44,6 +45,11 @@ final class SimHold implements Hold {
     @Override
     public long token() {
         return startedEarly ? 0 : real.token();
+    }
+
+    @Override
+    public OptionalLong previousToken() {
+        return real.previousToken();
     }
 
     @Override

@@ -46,6 +46,10 @@ final class SimJudge {
         if (before != null && (again ? before != token : before >= token)) {
             violated("the token went from " + before + " to " + token);
         }
+        long previous = child.hold().previousToken().orElse(Long.MAX_VALUE);
+        if (before != null && !again && previous < before) {
+            violated("the previous token is " + previous + ", but the term " + before + " came between");
+        }
         if (child.hold().isReleased()) {
             violated("a child was started under a hold that was given back on "
                     + child.process().name());

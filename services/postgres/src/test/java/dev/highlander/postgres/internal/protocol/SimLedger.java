@@ -96,7 +96,7 @@ final class SimLedger {
             if (!terms.isEmpty() && terms.lastEntry().getValue().end() == LedgerTerm.Outcome.HELD) {
                 terms.put(terms.lastKey(), ended(terms.lastEntry().getValue(), LedgerTerm.Outcome.LOST));
             }
-            terms.put(token, new LedgerRow(LedgerTerm.Outcome.HELD, lease, present));
+            terms.put(token, new LedgerRow(token, LedgerTerm.Outcome.HELD, lease, present));
         });
     }
 
@@ -118,7 +118,7 @@ final class SimLedger {
     }
 
     private static LedgerRow ended(LedgerRow row, LedgerTerm.Outcome how) {
-        return new LedgerRow(how, row.lease(), row.written());
+        return new LedgerRow(row.token(), how, row.lease(), row.written());
     }
 
     LedgerView view(Lineage present, List<LockId> locks) {

@@ -22,6 +22,7 @@ final class SimLedgerMutants {
         SimOptions switched = SimOptions.real().kept(Kept.SWITCHED);
         all.put("reads the ledger before it has the lock", new Mutant(kept.protocol(ReadBeforeTheGrant::new), 10000));
         all.put("goes by a row of another timeline", new Mutant(kept.rules(new AnyTimeline()), 10000));
+        all.put("takes the previous token from another timeline", new Mutant(kept.rules(new AnyPrevious()), 10000));
         all.put(
                 "is let in without the ledger",
                 new Mutant(kept.mistake(Mistake.LETS_A_NODE_IN_THAT_KEEPS_NO_LEDGER), 1000));
@@ -45,6 +46,14 @@ final class SimLedgerMutants {
             LedgerRow row = ledger.last().get(lock);
             Lineage present = row == null ? ledger.present() : row.written();
             return super.leaseLeft(new LedgerView(present, ledger.open(), ledger.ceiling(), ledger.last()), lock, own);
+        }
+    }
+
+    private static final class AnyPrevious extends PostgresRules {
+        @Override
+        long previous(LedgerView ledger, LockId lock) {
+            LedgerRow row = ledger.last().get(lock);
+            return row == null ? 0 : row.token();
         }
     }
 
