@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "schema",
         customSynopsis = "highlander schema [--database NAME] [--namespace NAME] [--schema SCHEMA] [--lease TIME]"
-                + " [--grant-to ROLE[,ROLE]]%n",
+                + " [--grant-to ROLE[,ROLE]] [--job-records]%n",
         header = "Prints the statements that make the tables of highlander.",
         description = {
             "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
@@ -74,6 +74,13 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
     private List<String> roles = List.of();
 
     @Option(
+            names = "--job-records",
+            order = 4,
+            description =
+                    "Print only the table highlander_jobs, for nodes without a ledger. This counts only on the command line.")
+    private boolean jobRecords;
+
+    @Option(
             names = "--database",
             paramLabel = "NAME",
             order = 5,
@@ -111,13 +118,21 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         if (roles.stream().anyMatch(String::isBlank)) {
             throw FailedException.usage("--grant-to has an empty role. Give names, with a comma between two.");
         }
-        PostgresLedger.tables(namespace, schema, lease == null ? Lease.DEFAULT : lease, roles)
-                .forEach(each -> out.println(each + ";"));
+        // A file of options may have job-records for its nodes. That must not hide the ledger.
+        List<String> statements = jobRecords && settings.origin("job-records") == Origin.COMMAND_LINE
+                ? PostgresLedger.jobRecords(schema, roles)
+                : PostgresLedger.tables(namespace, schema, lease == null ? Lease.DEFAULT : lease, roles);
+        statements.forEach(each -> out.println(each + ";"));
         return ExitStatus.OK;
     }
 
     /** All namespaces share the same tables, because the id of a key includes its namespace. */
     private String tables(String name) {
+        if (settings.origin("job-records") == Origin.COMMAND_LINE) {
+            throw FailedException.usage(
+                    "--job-records is not needed with --database, whose tables have the records of jobs."
+                            + " Leave it out.");
+        }
         for (String option : List.of("namespace", "schema", "grant-to")) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {
                 throw FailedException.usage("--" + option + " is about the ledger, and --database about the tables of"

@@ -51,6 +51,7 @@ class SettingsTest {
             Map.entry("detection", List.of("NORMAL", "quick", "patient")),
             Map.entry("secret-file", List.of("null", "/a", "/b")),
             Map.entry("secret", List.of("null", "a", "b")),
+            Map.entry("job-records", List.of("false", "true", "false")),
             Map.entry("stored-requests-only", List.of("false", "true", "false")),
             Map.entry("if-free", List.of("false", "true", "false")),
             Map.entry("on-change", List.of("null", "a", "b")),

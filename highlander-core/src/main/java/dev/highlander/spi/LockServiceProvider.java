@@ -56,6 +56,11 @@ public interface LockServiceProvider {
             return Optional.empty();
         }
 
+        /** Returns the sentence that tells the user how to turn on {@code setting}, one of {@link #settings()}. */
+        default String howToTurnOn(String setting) {
+            return "Add .set(\"" + setting + "\", \"true\") to the LockSettings.";
+        }
+
         /** Tells the user of a setting that works, but is probably a mistake. */
         default void warn(String message) {
             System.getLogger("dev.highlander").log(System.Logger.Level.WARNING, message);

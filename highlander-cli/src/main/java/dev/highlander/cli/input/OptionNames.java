@@ -32,6 +32,7 @@ public final class OptionNames {
             "interval",
             "jdbc",
             "jdbc-schema",
+            "job-records",
             "json",
             "key",
             "lease",

@@ -39,6 +39,14 @@ public final class NodeOptions {
     private LedgerOption ledger = LedgerOption.NONE;
 
     @Option(
+            names = "--job-records",
+            order = 22,
+            description =
+                    "Store the records of jobs in the table highlander_jobs of Postgres, without a ledger. Other nodes"
+                            + " need not have this option.")
+    private boolean jobRecords;
+
+    @Option(
             names = "--connect-timeout",
             paramLabel = "TIME",
             order = 23,
@@ -69,6 +77,10 @@ public final class NodeOptions {
 
     LedgerOption ledger() {
         return ledger;
+    }
+
+    public boolean asksForJobRecords() {
+        return jobRecords;
     }
 
     public boolean keepsLedger() {

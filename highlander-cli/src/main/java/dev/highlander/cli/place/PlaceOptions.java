@@ -197,13 +197,17 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     /**
-     * Refuses {@code --ledger} with a lock service other than Postgres, unless the option that chose the lock service has
-     * higher precedence.
+     * Refuses {@code --ledger} with a lock service other than Postgres, and {@code --job-records} with a peer cluster,
+     * unless the option that chose the lock service has higher precedence.
      */
     public void refuseLedger(NodeOptions how) {
         if (how.keepsLedger() && !is("postgres") && !settings.outranks(chosen(), "ledger")) {
             throw FailedException.usage(
                     "--ledger has no meaning with " + shown() + ": the ledger is a table of --postgres. Leave it out.");
+        }
+        if (how.asksForJobRecords() && is("cluster") && !settings.outranks(chosen(), "job-records")) {
+            throw FailedException.usage(
+                    "--job-records has no meaning with " + shown() + ": a peer cluster stores nothing. Leave it out.");
         }
     }
 
@@ -283,7 +287,10 @@ public final class PlaceOptions implements Settings.Aware {
         if (is("cluster")) {
             return cluster.addTo(given, chosen().equals("cluster"), settings);
         }
-        return is("postgres") ? how.ledger().addTo(given) : given;
+        if (!is("postgres")) {
+            return given;
+        }
+        return how.ledger().addTo(how.asksForJobRecords() ? given.set("job-records", "true") : given);
     }
 
     private void refuseTwo() {

@@ -17,6 +17,11 @@ final class Providers {
     private record Context(ClassLoader classLoader, Map<String, String> environment, Settings settings)
             implements LockServiceProvider.Context {
         @Override
+        public String howToTurnOn(String setting) {
+            return "Give the option --" + setting + ".";
+        }
+
+        @Override
         public void warn(String message) {
             settings.warn(message);
         }

@@ -54,8 +54,8 @@ public final class PostgresLedger {
     }
 
     /**
-     * The statements of {@link #schema}, and those that create the tables beside the ledger: for runs of commands, notes, and
-     * ticks of cron schedules. {@code highlander schema} prints them.
+     * The statements of {@link #schema}, and those that create the tables beside the ledger: for runs of commands, notes,
+     * ticks of cron schedules, and records of jobs. {@code highlander schema} prints them.
      */
     public static List<String> tables(
             Namespace namespace, String schema, Lease longestLease, Collection<String> roles) {
@@ -64,6 +64,17 @@ public final class PostgresLedger {
             all.addAll(each.statements(schema, roles));
         }
         return all;
+    }
+
+    /**
+     * Returns the statements that create only the table of {@link PostgresLocks.Builder#jobRecords()}, for nodes without a ledger.
+     * {@code highlander schema --job-records} prints them.
+     *
+     * @param schema an existing schema for the table
+     * @param roles the roles that may use the table, besides its owner
+     */
+    public static List<String> jobRecords(String schema, Collection<String> roles) {
+        return SideTables.JOBS.statements(schema, roles);
     }
 
     /** Finds the schema that has the ledger of {@code namespace}; empty if there is no ledger. Blocks. */

@@ -6,6 +6,7 @@ import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
@@ -20,6 +21,7 @@ import dev.highlander.postgres.internal.certificate.ProcessLifelines;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.Applications;
 import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.PostgresJobRecords;
 import dev.highlander.postgres.internal.session.PostgresSession;
 import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.postgres.internal.session.UrlConnector;
@@ -38,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,7 @@ public final class PostgresLocks implements Locks {
     private final Connector connector;
     private final boolean guarded;
     private final PostgresSession session;
+    private final JobRecords jobRecords;
 
     private final LookAlikes lookAlikes = new LookAlikes();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -81,6 +85,10 @@ public final class PostgresLocks implements Locks {
                 time,
                 builder.announcement,
                 builder.application == null ? Applications.ofThisJvm() : builder.application);
+        this.jobRecords = builder.keepsLedger || builder.storesJobs
+                ? new PostgresJobRecords(connector, settings, time, session::generation)
+                : JobRecords.none(new Condition.Problem(
+                        "JOBS_NOT_STORED", "Postgres stores records of jobs only on request.", builder.jobRecordsHint));
         session.start();
     }
 
@@ -167,6 +175,15 @@ public final class PostgresLocks implements Locks {
         return settings.keepsLedger() ? Optional.of(session.notes) : Optional.empty();
     }
 
+    /**
+     * {@inheritDoc} They are rows of the table {@code highlander_jobs}, with a {@linkplain Builder#ledger() ledger} or
+     * {@linkplain Builder#jobRecords() on request}. The first call opens a second connection, which lasts until {@link #close}.
+     */
+    @Override
+    public JobRecords jobRecords() {
+        return jobRecords;
+    }
+
     /** Each reading makes a second connection for a moment. */
     @Override
     public Optional<KeyDirectory> keyDirectory() {
@@ -210,6 +227,9 @@ public final class PostgresLocks implements Locks {
         if (!session.isCurrent()) {
             Closing.await(finished, unreleased, settings.lease());
         }
+        if (jobRecords instanceof PostgresJobRecords stored) {
+            stored.close(); // last, because a job that is stopping still records its outcome
+        }
     }
 
     /** Settings for {@link PostgresLocks}; used by one thread. */
@@ -225,6 +245,8 @@ public final class PostgresLocks implements Locks {
         private Lease lease = Lease.DEFAULT;
         private boolean keepsLedger;
         private @Nullable String schema;
+        private boolean storesJobs;
+        private String jobRecordsHint = "Call jobRecords() on the builder of PostgresLocks.";
         private boolean synchronousHeartbeats;
         private Time time = Time.system();
         private @Nullable Supplier<@Nullable Announcement> announcement;
@@ -273,7 +295,8 @@ public final class PostgresLocks implements Locks {
 
         /**
          * Sets a function that makes connections, instead of a URL. Use it for log-ins that change. Each connection
-         * serves one session and is then closed. The session's thread calls the function. Messages of other nodes may
+         * serves one session and is then closed. Stored records of jobs keep a second one. Highlander's threads call the
+         * function. Messages of other nodes may
          * arrive up to 20 ms later than with a URL.
          */
         public Builder connections(Callable<Connection> source) {
@@ -356,6 +379,25 @@ public final class PostgresLocks implements Locks {
         }
 
         /**
+         * Makes this node store the records of its jobs in the table {@code highlander_jobs}, as a node with a {@link #ledger()
+         * ledger} does anyway. Other nodes need not have this setting. If no schema has the table, the first job creates it in the
+         * first schema of the search path that permits it. The node then has a second connection.
+         */
+        public Builder jobRecords() {
+            storesJobs = true;
+            return this;
+        }
+
+        /**
+         * Sets the sentence that tells users how to turn {@link #jobRecords()} on. This is for a framework whose users don't see
+         * this builder.
+         */
+        public Builder jobRecordsHint(String sentence) {
+            jobRecordsHint = Objects.requireNonNull(sentence, "sentence");
+            return this;
+        }
+
+        /**
          * Makes each heartbeat wait for the server's synchronous standbys. A primary that is cut off from them then confirms
          * no lock. This only helps if every standby that may be promoted is synchronous. The session is refused if
          * {@code synchronous_standby_names} is empty. Each heartbeat costs a log flush on the primary and the standby. While
@@ -422,6 +464,17 @@ public final class PostgresLocks implements Locks {
          */
         public KeyDirectory keyDirectory() {
             return KeyReader.directory(connector("highlander-status"), namespace);
+        }
+
+        /**
+         * Lets a program that is not a node use the namespace's records of jobs until {@code work} returns. It creates no table.
+         *
+         * @throws IllegalArgumentException as {@link #connect()} does
+         */
+        public <T> T visitJobRecords(Function<JobRecords, T> work) {
+            try (PostgresJobRecords records = new PostgresJobRecords(connector("highlander-jobs"), namespace)) {
+                return work.apply(records);
+            }
         }
 
         private Connector connector(String name) {

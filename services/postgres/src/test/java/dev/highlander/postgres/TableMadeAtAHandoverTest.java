@@ -35,7 +35,8 @@ final class TableMadeAtAHandoverTest {
 
     private void assertAllTables() throws SQLException {
         assertThat(database.ask("select relname" + OF_TABLES))
-                .containsExactlyInAnyOrder(database.ledger, "highlander_runs", "highlander_notes", "highlander_ticks");
+                .containsExactlyInAnyOrder(
+                        database.ledger, "highlander_runs", "highlander_notes", "highlander_ticks", "highlander_jobs");
     }
 
     private void assertAlike() throws SQLException {

@@ -35,7 +35,7 @@ public final class PostgresProvider implements LockServiceProvider {
 
     @Override
     public Set<String> settings() {
-        return Set.of("ledger", "ledger-schema", "user", "password", "application");
+        return Set.of("ledger", "ledger-schema", "job-records", "user", "password", "application");
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.provider;
 
 import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
@@ -23,6 +24,7 @@ import dev.highlander.spi.ServiceUrl;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param url the database, with the user and the password of the settings
  * @param settings the other settings
+ * @param jobRecordsHint tells the user how to turn the records of jobs on
  * @param guard announces the guard of a command to other nodes; null without certificates of death
  */
 public record PostgresService(
@@ -38,6 +41,7 @@ public record PostgresService(
         DatabaseUrl url,
         ServiceUrl settings,
         boolean urlHasSecret,
+        String jobRecordsHint,
         @Nullable Supplier<@Nullable Announcement> guard)
         implements LockService {
     static PostgresService of(LockSettings given, Context context) {
@@ -50,12 +54,13 @@ public record PostgresService(
         boolean hasSecret = url.hasPassword() || url.properties().containsKey("sslpassword");
         url = settings.get("user").map(url::withUser).orElse(url);
         url = settings.get("password").map(url::withPassword).orElse(url);
-        return new PostgresService(given.namespace(), url, settings, hasSecret, null);
+        return new PostgresService(
+                given.namespace(), url, settings, hasSecret, context.howToTurnOn("job-records"), null);
     }
 
     /** Returns a copy for the command line, which may have added a password to the URL and may have a guard that listens. */
     public PostgresService with(DatabaseUrl complete, @Nullable Supplier<@Nullable Announcement> listening) {
-        return new PostgresService(namespace, complete, settings, urlHasSecret, listening);
+        return new PostgresService(namespace, complete, settings, urlHasSecret, jobRecordsHint, listening);
     }
 
     public boolean keepsLedger() {
@@ -69,6 +74,10 @@ public record PostgresService(
         if (keepsLedger()) {
             settings.get("ledger-schema").ifPresentOrElse(builder::ledger, builder::ledger);
         }
+        if (settings.isOn("job-records")) {
+            builder.jobRecords();
+        }
+        builder.jobRecordsHint(jobRecordsHint);
         Optional<String> application = settings.get("application");
         if (application.isPresent()) {
             builder.application(application.get());
@@ -103,6 +112,11 @@ public record PostgresService(
         } catch (CompletionException e) {
             throw e.getCause() instanceof LocksUnavailableException cause ? cause : e;
         }
+    }
+
+    @Override
+    public <T> T visitJobRecords(Function<JobRecords, T> work) {
+        return PostgresLocks.builder().url(url).namespace(namespace).visitJobRecords(work);
     }
 
     @Override

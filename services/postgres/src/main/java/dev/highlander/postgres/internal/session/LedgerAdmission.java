@@ -131,10 +131,7 @@ public final class LedgerAdmission {
         String role = Query.one(connection, "select current_user");
         LedgerTable table;
         if (wantedSchema == null) {
-            String first = Query.one(
-                    connection,
-                    "select s from unnest(current_schemas(false)) with ordinality as x(s, i)"
-                            + " where s <> 'pg_catalog' and has_schema_privilege(s, 'CREATE') order by i limit 1");
+            String first = Query.one(connection, Sql.FIRST_SCHEMA);
             if (first == null) {
                 throw new RefusedException(LedgerProblems.nowhere(name, String.valueOf(role)));
             }

@@ -49,7 +49,7 @@ public final class LedgerNotes {
             return new Reading(access.creates() ? Optional.of(Map.of()) : Optional.empty(), Optional.empty());
         }
         RefusedException refusal = new RefusedException(access.denied(TableAccess.READ));
-        if (access.selects() && !access.filtered()) { // otherwise the server would log an error at each read
+        if (access.mayRead()) { // otherwise the server would log an error at each read
             try {
                 return new Reading(Optional.of(select(waitMillis)), Optional.empty());
             } catch (SQLException e) {
@@ -84,7 +84,7 @@ public final class LedgerNotes {
     /** Returns false if there is no table and this role may not create it, or if it may not write there. */
     public boolean keep(String id, String note) throws SQLException, RefusedException {
         TableAccess access = SideTables.NOTES.created(connection, ledger, lockMillis);
-        if (!mayWrite(access)) {
+        if (!access.mayWrite()) {
             return false;
         }
         try {
@@ -112,7 +112,7 @@ public final class LedgerNotes {
         if (!access.exists()) {
             throw new RefusedException(LedgerProblems.noSideTable("NOTES_MISSING", access));
         }
-        if (!mayWrite(access)) {
+        if (!access.mayWrite()) {
             throw new RefusedException(access.denied(TableAccess.WRITE));
         }
         try {
@@ -143,14 +143,6 @@ public final class LedgerNotes {
     }
 
     private boolean update(String sql, Object... parameters) throws SQLException {
-        return Query.update(connection, Query.within(lockMillis, sql), parameters) > 0;
-    }
-
-    /** Checks privileges without causing an error, because the server would log the error. */
-    private boolean mayWrite(TableAccess access) throws SQLException {
-        String look = "select bool_and(has_table_privilege(?::oid, p))::text from unnest(?::text[]) p";
-        return access.selects()
-                && !access.filtered()
-                && "true".equals(Query.one(connection, look, access.oid(), "{" + TableAccess.WRITE + "}"));
+        return Query.durably(connection, lockMillis, sql, parameters) > 0;
     }
 }

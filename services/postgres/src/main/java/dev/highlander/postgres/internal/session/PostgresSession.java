@@ -82,7 +82,7 @@ public final class PostgresSession implements Runnable {
     private volatile @Nullable SessionConnection connection;
     private volatile boolean closing;
     private long retry = Intervals.FIRST_RETRY_NANOS;
-    private long connectedAt;
+    private volatile long connectedAt;
     /** The longest lease of all nodes, as far as it is known. */
     private volatile Lease longestLease;
 
@@ -166,6 +166,11 @@ public final class PostgresSession implements Runnable {
     /** The longest lease that a node of the namespace may have: this node's own until a ledger says more. */
     public Lease longestLease() {
         return longestLease;
+    }
+
+    /** A number that changes with each new session. */
+    public long generation() {
+        return connectedAt;
     }
 
     public void start() {

@@ -8,11 +8,13 @@ import java.io.FileNotFoundException;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.util.List;
 import java.util.TimeZone;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
 /** The problems of sessions, each with its remedy. No text contains a password. */
@@ -239,7 +241,7 @@ public final class Problems {
                 new Problem(
                         "TOO_MANY_CONNECTIONS",
                         "Postgres at " + where + " has no connection left: " + said,
-                        "Raise max_connections, or the role's CONNECTION LIMIT; each node needs one connection.");
+                        "Raise max_connections, or the role's CONNECTION LIMIT; each node needs one connection, and a second for jobs.");
             case "53200" -> isAbout(e, "Lock") ? lockTableFull(said) : outOfMemory(said);
             case "54000" -> isAbout(e, "Notify") ? queueFull(said) : wraparound(said);
             case "55000" ->
@@ -365,6 +367,21 @@ public final class Problems {
      */
     public static boolean isLeftUndone(SQLException e) {
         return List.of("53200", "54000", "55P03").contains(String.valueOf(e.getSQLState()));
+    }
+
+    /** Whether a statement names a table or a schema that does not exist. */
+    static boolean isOfMissingTable(SQLException e) {
+        return List.of("42P01", "3F000").contains(String.valueOf(e.getSQLState()));
+    }
+
+    /** The server reports a cancelled wait for a synchronous standby as a success with a warning. */
+    static void refuseCancelledCommit(@Nullable SQLWarning first) throws SQLException {
+        for (SQLWarning each = first; each != null; each = each.getNextWarning()) {
+            ServerErrorMessage said = each instanceof PSQLWarning warning ? warning.getServerErrorMessage() : null;
+            if (said != null && "SyncRepWaitForLSN".equals(said.getRoutine())) {
+                throw each;
+            }
+        }
     }
 
     /** Whether an error ends the connection. Any other is only the server's answer to a statement. */

@@ -32,7 +32,25 @@ public final class Query {
      * <p>The statement also fails if row-level security applies, because hidden rows would look like missing ones.
      */
     public static String within(long lockMillis, String sql) {
-        return LIMIT + lockMillis + "', true), pg_catalog.set_config('row_security', 'off', true);\n" + sql;
+        return limit(lockMillis) + ";\n" + sql;
+    }
+
+    /**
+     * Like {@link #within}, and the commit waits for the disk and the synchronous standbys, whatever the role's settings say.
+     */
+    static String durable(long lockMillis, String sql) {
+        return limit(lockMillis) + ", pg_catalog.set_config('synchronous_commit', 'on', true),"
+                + " pg_catalog.set_config('client_min_messages', 'warning', true);\n" + sql;
+    }
+
+    private static String limit(long lockMillis) {
+        return LIMIT + lockMillis + "', true), pg_catalog.set_config('row_security', 'off', true)";
+    }
+
+    /** Executes a {@link #durable} statement that has no rows, and returns how many it has changed. */
+    public static int durably(Connection connection, long lockMillis, String sql, @Nullable Object... parameters)
+            throws SQLException {
+        return update(connection, durable(lockMillis, sql), parameters);
     }
 
     /** Executes statements as one transaction in one round trip, so that a client that is cut off leaves no lock behind. */
@@ -45,6 +63,7 @@ public final class Query {
     private static PreparedStatement execute(PreparedStatement statement, String sql) throws SQLException {
         statement.execute();
         if (sql.startsWith(LIMIT)) {
+            Problems.refuseCancelledCommit(statement.getWarnings());
             statement.getMoreResults();
         }
         return statement;

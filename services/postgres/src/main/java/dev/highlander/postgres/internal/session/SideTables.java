@@ -41,7 +41,21 @@ public enum SideTables {
                 token bigint not null, -- of the latest term
                 node text not null,
                 primary key (namespace, key, schedule)
+            """),
+    JOBS("highlander_jobs", "The next tick and the latest runs of each job of Highlander.", """
+                namespace text not null, -- its hash
+                id uuid not null,
+                record text not null,
+                primary key (namespace, id)
             """);
+
+    /** Two sessions that create a table at once would disturb each other. */
+    private static final String ALONE = "pg_advisory_xact_lock(" + Channels.nodes(Namespace.DEFAULT) + ", 0)";
+
+    /** The schemas that have a table of some name, the oldest table first. */
+    private static final String EVERYWHERE =
+            "select n.nspname from pg_class c join pg_namespace n on n.oid = c.relnamespace"
+                    + " where c.relname = ? and c.relkind in ('r', 'p') and c.relpersistence <> 't' order by c.oid";
 
     /**
      * The tables that are missing in a schema, if this role may create them there. Ticks are looked up by the search path, so a
@@ -101,20 +115,36 @@ public enum SideTables {
         return TableAccess.of(connection, access.table());
     }
 
+    /** Finds the tables of this name in all schemas, the oldest first. */
+    List<TableAccess> everywhere(Connection connection) throws SQLException {
+        List<TableAccess> all = new ArrayList<>();
+        for (String schema : Query.texts(connection, EVERYWHERE, table)) {
+            all.add(TableAccess.of(connection, in(schema)));
+        }
+        return all;
+    }
+
+    /** Creates this table without a ledger, unless another node has just created it in any schema. */
+    void createOnly(Connection connection, String schema, long lockMillis) throws SQLException {
+        String block = "do $highlander$ begin perform " + ALONE + "; if not exists ("
+                + EVERYWHERE.replace("?", "'" + table + "'") + ") then "
+                + String.join("; ", statements(schema, List.of())) + "; end if; end $highlander$";
+        Query.together(connection, lockMillis, List.of(block));
+    }
+
     /**
      * Creates all missing tables, with the owner and the grants of {@code ledger}. Does nothing if this role may not create
      * tables in that schema.
      */
     static void complete(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
         String schema = ledger.schema();
-        String names = "{" + RUNS.table + "," + NOTES.table + "," + TICKS.table + "}";
+        String names = "{" + RUNS.table + "," + NOTES.table + "," + TICKS.table + "," + JOBS.table + "}";
         List<String> missing = Query.texts(connection, MISSING, names, schema, TICKS.table);
         if (missing.isEmpty()) {
             return;
         }
         List<String> all = new ArrayList<>();
-        // Two sessions that create a table at once would disturb each other.
-        all.add("select pg_advisory_xact_lock(" + Channels.nodes(Namespace.DEFAULT) + ", 0)");
+        all.add("select " + ALONE);
         for (SideTables each : values()) {
             if (missing.contains(each.table)) {
                 all.addAll(each.statements(schema, List.of()));

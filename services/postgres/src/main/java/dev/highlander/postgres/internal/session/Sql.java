@@ -177,6 +177,10 @@ public final class Sql {
             + " join pg_namespace n on n.oid = c.relnamespace where c.relname = ? and c.relkind in ('r', 'p', 'v', 'm', 'f')"
             + " and c.relpersistence <> 't' order by array_position(current_schemas(false), n.nspname), n.nspname";
 
+    /** The first schema of the search path in which this role may create tables. */
+    static final String FIRST_SCHEMA = "select s from unnest(current_schemas(false)) with ordinality as x(s, i)"
+            + " where s <> 'pg_catalog' and has_schema_privilege(s, 'CREATE') order by i limit 1";
+
     // Holders of keys.
 
     static final String HOLDER = "select a.application_name, host(a.client_addr), l.pid from pg_locks l"

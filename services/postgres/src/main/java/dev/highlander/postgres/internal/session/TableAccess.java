@@ -10,16 +10,18 @@ import java.util.List;
  *
  * @param oid the table's OID, or 0 if it does not exist
  * @param selects whether the role may use the schema, and read at least one column
+ * @param writes whether the role has all privileges of {@link #WRITE}
  * @param filtered whether row-level security applies to the role
  * @param creates whether the role may create tables in the schema
  */
 public record TableAccess(
-        LedgerTable table, String role, long oid, boolean selects, boolean filtered, boolean creates) {
+        LedgerTable table, String role, long oid, boolean selects, boolean writes, boolean filtered, boolean creates) {
     public static final String READ = "select";
     public static final String WRITE = "select, insert, update, delete";
 
     private static final String LOOK = "select current_user, c.oid,"
             + " has_schema_privilege(n.oid, 'USAGE') and has_any_column_privilege(c.oid, 'SELECT'),"
+            + " (select bool_and(has_table_privilege(c.oid, p)) from unnest('{" + WRITE + "}'::text[]) p),"
             + " row_security_active(c.oid), has_schema_privilege(n.oid, 'USAGE') and has_schema_privilege(n.oid, 'CREATE')"
             + " from (select) one left join pg_namespace n on n.nspname = ?"
             + " left join pg_class c on c.relnamespace = n.oid and c.relname = ?";
@@ -45,12 +47,27 @@ public record TableAccess(
                                 row.getLong(2),
                                 row.getBoolean(3),
                                 row.getBoolean(4),
-                                row.getBoolean(5)))
+                                row.getBoolean(5),
+                                row.getBoolean(6)))
                 .get(0);
     }
 
     public boolean exists() {
         return oid != 0;
+    }
+
+    boolean mayRead() {
+        return selects && !filtered;
+    }
+
+    boolean mayWrite() {
+        return mayRead() && writes;
+    }
+
+    /** Whether this role can see a row with that value in the column {@code namespace}. */
+    boolean hasRowsOf(Connection connection, String namespace, long lockMillis) throws SQLException {
+        String sql = Query.within(lockMillis, "select '' from " + table.sql() + " where namespace = ? limit 1");
+        return mayRead() && !Query.texts(connection, sql, namespace).isEmpty();
     }
 
     /** Whether the table certainly has no row. This needs no privilege. */
@@ -95,6 +112,15 @@ public record TableAccess(
             default -> Problems.of(e, "this server");
         };
         return new RefusedException(problem, e);
+    }
+
+    /** Like the other method, with the rights that the role has now. */
+    static RefusedException explain(Connection connection, LedgerTable table, SQLException e, String privileges)
+            throws SQLException {
+        if (Problems.isOfConnection(e)) {
+            throw e;
+        }
+        return of(connection, table).explain(connection, e, privileges);
     }
 
     private Problem locked(List<String> blockers) {

@@ -61,7 +61,7 @@ class FrozenTicksTest {
     private static Callable<Connection> connectionsTo(ServerSocket server) {
         HighlanderProperties.Postgres settings =
                 new HighlanderProperties.Postgres(null, null, null, Map.of(), null, true, null);
-        return new PostgresService(settings, null, Lease.DEFAULT, Namespace.DEFAULT, Node.here())
+        return new PostgresService(settings, false, null, Lease.DEFAULT, Namespace.DEFAULT, Node.here())
                 .connections(new ApplicationDatabase(
                         "jdbc:postgresql://localhost:" + server.getLocalPort() + "/books", "anna", null));
     }

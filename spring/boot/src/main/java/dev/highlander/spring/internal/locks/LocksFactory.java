@@ -42,6 +42,7 @@ public final class LocksFactory {
     private final ConfigurableListableBeanFactory beans;
     private final LockProperties lockProperties;
     private final List<ApplicationDatabase> databases;
+    private final boolean jobRecords;
 
     public LocksFactory(
             HighlanderProperties properties,
@@ -60,6 +61,9 @@ public final class LocksFactory {
                 environment.getProperty("highlander.jdbc.schema"),
                 environment.getProperty("spring.application.name"));
         this.databases = databases;
+        this.jobRecords = Binder.get(environment)
+                .bind("highlander.postgres.job-records", Boolean.class)
+                .orElse(false);
     }
 
     private static boolean isPresent(String type) {
@@ -302,6 +306,7 @@ public final class LocksFactory {
         }
         return new PostgresService(
                 properties.postgres(),
+                jobRecords,
                 lockProperties.application(),
                 lockProperties.lease().orElse(Lease.DEFAULT),
                 lockProperties.namespace(),

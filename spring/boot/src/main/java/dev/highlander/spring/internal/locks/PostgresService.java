@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PostgresService {
     private final HighlanderProperties.Postgres settings;
+    private final boolean jobRecords;
     private final @Nullable String application;
     private final Lease lease;
     private final Namespace namespace;
@@ -32,11 +33,13 @@ public final class PostgresService {
 
     PostgresService(
             HighlanderProperties.Postgres settings,
+            boolean jobRecords,
             @Nullable String application,
             Lease lease,
             Namespace namespace,
             Node node) {
         this.settings = settings;
+        this.jobRecords = jobRecords;
         this.application = application;
         this.lease = lease;
         this.namespace = namespace;
@@ -105,7 +108,11 @@ public final class PostgresService {
         PostgresLocks.Builder builder = where.properties(preferred(driver))
                 .lease(lease)
                 .namespace(namespace)
-                .node(node);
+                .node(node)
+                .jobRecordsHint("Set highlander.postgres.job-records=true.");
+        if (jobRecords) {
+            builder = builder.jobRecords();
+        }
         if (application != null && !application.isBlank()) {
             builder = builder.application(application);
         }

@@ -1,0 +1,232 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.postgres.internal.url.ServerSettings;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+
+/**
+ * The second connection of a node, for the records of jobs. It opens at the first call, and sends nothing between calls.
+ *
+ * <p>A thread of its own uses it. So a caller's wait has a limit even if the source of connections blocks, and a caller's
+ * interrupt does not close the socket.
+ */
+public final class JobConnection implements AutoCloseable {
+    /** The longest wait of a caller, who may be in line behind the other jobs of a takeover. */
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final String READ_ONLY = "25006";
+
+    /** Leaves a session behind a pooler alone, because the settings might reach other clients. */
+    private static final String SET = "select set_config(s.name, w.value, false) from unnest(?::text[], ?::text[])"
+            + " w(name, value) join pg_settings s on s.name = w.name where pg_backend_pid() = ?";
+
+    private static final String STILL_COMMITS =
+            "select pid from pg_stat_activity where pid = ? and wait_event = 'SyncRep'";
+
+    private final Connector connector;
+    private final Lease limits;
+    private final LongSupplier sessions;
+    private final LogInLimit logInLimit;
+    private final ThreadPoolExecutor worker;
+
+    private volatile Connector.@Nullable Link link;
+    private long session;
+    private int backend;
+
+    /** Statements that may be sent again. {@code again} says that an earlier attempt may have had its effect. */
+    interface Work<T> {
+        T on(Connection connection, boolean again) throws SQLException, RefusedException;
+    }
+
+    /**
+     * Opens nothing yet.
+     *
+     * @param lease decides the time limits, which are never shorter than those of the default lease
+     * @param sessions changes with each session of the node's locks. This connection follows, because that may be on a new primary
+     */
+    public JobConnection(Connector connector, String name, Lease lease, LongSupplier sessions) {
+        this.connector = connector.forVisitor(name);
+        this.limits = lease.nanos() > Lease.DEFAULT.nanos() ? lease : Lease.DEFAULT;
+        this.sessions = sessions;
+        this.logInLimit = new LogInLimit(limits);
+        this.worker = new ThreadPoolExecutor(
+                1,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(),
+                work -> Daemons.thread(name, JobConnection.class.getClassLoader(), work));
+        worker.allowCoreThreadTimeOut(true);
+    }
+
+    /** How long a statement may wait for another session's lock. */
+    long lockMillis() {
+        return limits.replyLimit() / 2_000_000;
+    }
+
+    <T> T ask(Work<T> work) {
+        Future<T> answer;
+        try {
+            answer = worker.submit(() -> carryOut(work));
+        } catch (RejectedExecutionException e) {
+            throw closed(e);
+        }
+        try {
+            return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw worker.isShutdown()
+                    ? closed(cause)
+                    : new LocksUnavailableException(
+                            Problems.behind(cause, connector.where()).toString(), cause);
+        } catch (CancellationException e) {
+            throw closed(e);
+        } catch (TimeoutException e) {
+            throw new LocksUnavailableException(
+                    "Postgres at " + connector.where() + " has not answered about the records of jobs within "
+                            + PATIENCE.toSeconds()
+                            + " s. Check the server, and that this node gets a second connection.",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new LocksUnavailableException("The wait for the records of jobs was interrupted.", e);
+        } finally {
+            if (answer.cancel(false)) {
+                worker.purge();
+            }
+        }
+    }
+
+    private static LocksUnavailableException closed(Throwable cause) {
+        return new LocksUnavailableException(
+                "These locks are closed. Open new ones to use the records of jobs.", cause);
+    }
+
+    /** A connection may have died while it was idle, so only the failure of a new one counts. */
+    private <T> T carryOut(Work<T> work) throws Exception {
+        if (session != sessions.getAsLong()) {
+            drop();
+        }
+        Connector.Link used = link;
+        if (used != null) {
+            try {
+                return attempt(used, work, false);
+            } catch (SQLException e) {
+                if (link != null || worker.isShutdown()) {
+                    throw e;
+                }
+            }
+        }
+        return attempt(connect(), work, used != null);
+    }
+
+    private <T> T attempt(Connector.Link on, Work<T> work, boolean again) throws SQLException, RefusedException {
+        try {
+            return work.on(on.connection(), again);
+        } catch (RefusedException e) {
+            if (e.getCause() instanceof SQLException cause && READ_ONLY.equals(cause.getSQLState())) {
+                drop(); // the server may have been replaced
+            }
+            throw e;
+        } catch (SQLException e) {
+            if (Problems.isOfConnection(e)) {
+                drop();
+            }
+            throw e;
+        }
+    }
+
+    private Connector.Link connect() throws Exception {
+        session = sessions.getAsLong();
+        long began = System.nanoTime();
+        Connector.Link made;
+        try {
+            made = connector.connect(logInLimit.millis());
+            logInLimit.succeededAfter((System.nanoTime() - began) / 1_000_000);
+        } catch (Exception e) {
+            logInLimit.failedAfter((System.nanoTime() - began) / 1_000_000);
+            throw e;
+        }
+        link = made;
+        try {
+            if (worker.isShutdown()) {
+                throw new CancellationException();
+            }
+            prepare(made.connection());
+            return made;
+        } catch (Throwable t) {
+            drop();
+            throw t;
+        }
+    }
+
+    private void prepare(Connection connection) throws SQLException, RefusedException {
+        connection.setNetworkTimeout(Runnable::run, (int) (limits.replyLimit() / 1_000_000));
+        connection.setAutoCommit(true);
+        Admission.callServersOwn(connection);
+        // The server keeps a session that waits for a standby. Each further write would leave another one behind.
+        if (backend != 0 && Query.one(connection, STILL_COMMITS, backend) != null) {
+            throw new RefusedException(new Problem(
+                    "STANDBY_AWAY",
+                    "An earlier write of a job's record still waits for a synchronous standby.",
+                    "Bring the standby back, or remove it from synchronous_standby_names."));
+        }
+        backend = connection.unwrap(PGConnection.class).getBackendPID();
+        Map<String, String> settings = ServerSettings.useful(limits);
+        settings.remove("client_connection_check_interval"); // some platforms refuse it
+        settings.put("idle_session_timeout", "0");
+        settings.put("statement_timeout", "0");
+        settings.put("transaction_timeout", Long.toString(limits.length().toMillis()));
+        settings.put("default_transaction_isolation", "read committed");
+        Query.texts(
+                connection,
+                SET,
+                connection.createArrayOf("text", settings.keySet().toArray()),
+                connection.createArrayOf("text", settings.values().toArray()),
+                backend);
+    }
+
+    private void drop() {
+        Connector.Link present = link;
+        link = null;
+        if (present != null) {
+            present.abort();
+        }
+    }
+
+    /** Does not wait for the server. Calls that are under way fail. */
+    @Override
+    public void close() {
+        boolean idle = worker.getCompletedTaskCount() == worker.getTaskCount();
+        for (Runnable waiting : worker.shutdownNow()) {
+            ((Future<?>) waiting).cancel(false);
+        }
+        connector.cancel();
+        Connector.Link present = link;
+        if (idle && present != null) {
+            try {
+                present.close(); // otherwise the server logs a broken connection
+            } catch (SQLException e) {
+                // The connection is being discarded anyway.
+            }
+        }
+        drop();
+    }
+}

@@ -1,0 +1,178 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Namespace;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of one namespace in the table {@code highlander_jobs}. Used by one thread.
+ *
+ * <p>The table is beside the ledger. Without a ledger it may be in any schema, and a node creates it only if no schema has one.
+ * So nodes with different search paths find the same table.
+ */
+final class JobTable {
+    private static final String OF_RECORD = " where namespace = ? and id = ?::uuid and record = ?";
+
+    private final Namespace namespace;
+    private final String hash;
+    private final boolean visitor;
+    private final long lockMillis;
+    private @Nullable TableAccess found;
+
+    private interface Use<T> {
+        T of(String table) throws SQLException;
+    }
+
+    /** A {@code visitor} creates no table, and needs only the right to read. */
+    JobTable(Namespace namespace, boolean visitor, long lockMillis) {
+        this.namespace = namespace;
+        this.hash = Channels.hash(namespace);
+        this.visitor = visitor;
+        this.lockMillis = lockMillis;
+    }
+
+    Optional<Problem> absence(Connection connection) throws SQLException, RefusedException {
+        if (found != null && isUsable(TableAccess.of(connection, found.table()))) {
+            return Optional.empty();
+        }
+        found = null;
+        LedgerAdmission.Found ledger = LedgerAdmission.only(connection, namespace);
+        TableAccess access = find(connection, ledger);
+        if (!access.exists() && access.creates() && !visitor) {
+            try {
+                create(connection, access.table(), ledger);
+            } catch (SQLException e) {
+                if (Problems.isOfConnection(e) || Problems.isLeftUndone(e)) {
+                    throw e;
+                }
+                return Optional.of(missing(access, ", and creating it failed: " + Problems.message(e)));
+            }
+            access = find(connection, ledger);
+        }
+        if (!access.exists()) {
+            return Optional.of(
+                    missing(access, visitor ? "." : ", and the role " + access.role() + " may not create it."));
+        }
+        if (!isUsable(access)) {
+            return Optional.of(access.denied(visitor ? TableAccess.READ : TableAccess.WRITE));
+        }
+        found = access;
+        return Optional.empty();
+    }
+
+    private boolean isUsable(TableAccess access) {
+        return visitor ? access.mayRead() : access.mayWrite();
+    }
+
+    /** Returns the table, or the place for it. Of several, the one with this namespace's rows counts, or else the oldest. */
+    private TableAccess find(Connection connection, LedgerAdmission.@Nullable Found ledger) throws SQLException {
+        if (ledger != null) {
+            return TableAccess.of(connection, SideTables.JOBS.in(ledger.table().schema()));
+        }
+        List<TableAccess> all = SideTables.JOBS.everywhere(connection);
+        List<TableAccess> usable = new ArrayList<>();
+        for (TableAccess each : all) {
+            if (all.size() > 1 && each.hasRowsOf(connection, hash, lockMillis)) {
+                return each;
+            }
+            if (isUsable(each)) {
+                usable.add(each);
+            }
+        }
+        if (!all.isEmpty()) {
+            return usable.isEmpty() ? all.get(0) : usable.get(0);
+        }
+        String first = Query.one(connection, Sql.FIRST_SCHEMA);
+        return TableAccess.of(connection, SideTables.JOBS.in(first == null ? "public" : first));
+    }
+
+    private void create(Connection connection, LedgerTable table, LedgerAdmission.@Nullable Found ledger)
+            throws SQLException {
+        if (ledger == null) {
+            SideTables.JOBS.createOnly(connection, table.schema(), lockMillis);
+        } else {
+            SideTables.complete(connection, ledger.table(), lockMillis);
+        }
+    }
+
+    private Problem missing(TableAccess access, String why) {
+        String what = "There is no table " + access.table() + " for the records of jobs" + why;
+        if (visitor) {
+            return new Problem(
+                    "JOBS_NOT_STORED", what, "Give the nodes a ledger, or the setting job-records (--job-records).");
+        }
+        String sql = String.join("; ", SideTables.JOBS.statements(access.table().schema(), List.of(access.role())));
+        return new Problem(
+                "JOBS_MISSING", what, "Let an administrator execute: " + sql.replaceAll("( -- .*)?\n *", " ") + ".");
+    }
+
+    /** {@code ids} is null for all records. */
+    Map<String, String> read(Connection connection, @Nullable Collection<String> ids)
+            throws SQLException, RefusedException {
+        List<String> parameters = ids == null ? List.of(hash) : List.of(hash, "{" + String.join(",", ids) + "}");
+        return use(connection, TableAccess.READ, table -> {
+            String sql = "select id::text, record from " + table + " where namespace = ?"
+                    + (ids == null ? "" : " and id = any (?::uuid[])");
+            Map<String, String> records = new HashMap<>();
+            Query.all(
+                            connection,
+                            Query.within(lockMillis, sql),
+                            parameters,
+                            row -> Map.entry(row.getString(1), row.getString(2)))
+                    .forEach(each -> records.put(each.getKey(), each.getValue()));
+            return records;
+        });
+    }
+
+    boolean replace(Connection connection, String id, String expected, String text)
+            throws SQLException, RefusedException {
+        if (expected.isEmpty() && text.isEmpty()) {
+            return read(connection, List.of(id)).isEmpty();
+        }
+        return use(connection, TableAccess.WRITE, table -> {
+            if (text.isEmpty()) {
+                return write(connection, "delete from " + table + OF_RECORD, hash, id, expected);
+            }
+            if (expected.isEmpty()) {
+                String insert = "insert into " + table + " (namespace, id, record) values (?, ?::uuid, ?)";
+                return write(connection, insert + " on conflict (namespace, id) do nothing", hash, id, text);
+            }
+            return write(connection, "update " + table + " set record = ?" + OF_RECORD, text, hash, id, expected);
+        });
+    }
+
+    private boolean write(Connection connection, String sql, Object... parameters) throws SQLException {
+        return Query.durably(connection, lockMillis, sql, parameters) > 0;
+    }
+
+    /** Looks for the table again if it is gone. */
+    private <T> T use(Connection connection, String privileges, Use<T> use) throws SQLException, RefusedException {
+        for (boolean fresh = found == null; ; fresh = true) {
+            TableAccess access = fresh ? lookUp(connection) : Objects.requireNonNull(found);
+            try {
+                return use.of(access.table().sql());
+            } catch (SQLException e) {
+                if (fresh || !Problems.isOfMissingTable(e)) {
+                    throw TableAccess.explain(connection, access.table(), e, privileges);
+                }
+            }
+        }
+    }
+
+    private TableAccess lookUp(Connection connection) throws SQLException, RefusedException {
+        Optional<Problem> absence = absence(connection);
+        if (absence.isPresent()) {
+            throw new RefusedException(absence.get());
+        }
+        return Objects.requireNonNull(found);
+    }
+}

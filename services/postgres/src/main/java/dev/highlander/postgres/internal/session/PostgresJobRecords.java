@@ -1,0 +1,98 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Namespace;
+import dev.highlander.time.Time;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The records of jobs in Postgres: {@link JobTable} and {@link TickTable}, on one {@link JobConnection}. */
+public final class PostgresJobRecords implements JobRecords, AutoCloseable {
+    private static final String NAME = "highlander-jobs";
+    /** A visitor has no lease. This one gives it the time limits of other visits. */
+    private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
+
+    private final JobConnection connection;
+    private final JobTable jobs;
+    private final @Nullable TickTable ticks;
+    private final Time time;
+
+    /** For a node. {@code sessions} changes with each session of its locks. */
+    public PostgresJobRecords(Connector connector, SessionSettings settings, Time time, LongSupplier sessions) {
+        this.connection =
+                new JobConnection(connector, NAME + " " + settings.node().name(), settings.lease(), sessions);
+        this.jobs = new JobTable(settings.namespace(), false, connection.lockMillis());
+        this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
+        this.time = time;
+    }
+
+    /** For a program that is not a node. */
+    public PostgresJobRecords(Connector connector, Namespace namespace) {
+        this.connection = new JobConnection(connector, NAME, OF_VISITOR, () -> 0);
+        this.jobs = new JobTable(namespace, true, connection.lockMillis());
+        this.ticks = null;
+        this.time = Time.system();
+    }
+
+    @Override
+    public Optional<Problem> absence() {
+        return connection.ask((on, again) -> jobs.absence(on));
+    }
+
+    @Override
+    public Map<String, String> read(Collection<String> ids) {
+        List<String> copy = List.copyOf(ids);
+        return connection.ask((on, again) -> jobs.read(on, copy));
+    }
+
+    @Override
+    public Map<String, String> readAll() {
+        return connection.ask((on, again) -> jobs.read(on, null));
+    }
+
+    @Override
+    public boolean replace(String id, String expected, String text) {
+        return connection.ask((on, again) -> certain(jobs.replace(on, id, expected, text), again));
+    }
+
+    @Override
+    public Optional<Instant> enterFormerTicks(Key key, String schedule, long token) {
+        TickTable table = ticks;
+        return table == null
+                ? Optional.empty()
+                : connection.ask((on, again) -> table.enter(on, key, schedule, token, time.instant()));
+    }
+
+    @Override
+    public boolean beginFormerTick(Key key, String schedule, long token, Instant tick) {
+        TickTable table = ticks;
+        return table == null
+                || connection.ask((on, again) -> certain(table.begin(on, key, schedule, token, tick), again));
+    }
+
+    /** A repeated write that changes nothing may have met the effect of its own first attempt. */
+    private static boolean certain(boolean written, boolean again) throws RefusedException {
+        if (again && !written) {
+            throw new RefusedException(new Problem(
+                    "CONNECTION_LOST",
+                    "The connection to Postgres failed during a write, so it is unknown whether a job's record has changed.",
+                    "Check the server and the network."));
+        }
+        return written;
+    }
+
+    /** Does not wait for the server. */
+    @Override
+    public void close() {
+        connection.close();
+    }
+}

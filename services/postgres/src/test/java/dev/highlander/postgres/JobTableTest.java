@@ -1,0 +1,200 @@
+package dev.highlander.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.LockServices;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Where the table of job records is, who creates it, and what a node says if it can't use it. */
+final class JobTableTest {
+    private static final String ID = UUID.randomUUID().toString();
+
+    private OwnDatabase database;
+
+    @BeforeEach
+    void open() throws SQLException {
+        database = new OwnDatabase();
+    }
+
+    @AfterEach
+    void close() throws SQLException {
+        database.close();
+    }
+
+    @Test
+    void without_the_setting_no_table_is_made_and_the_setting_is_named() throws Exception {
+        mayCreateIn("public");
+        LockSettings settings = settings();
+
+        assertThat(database.nodes
+                        .open(node())
+                        .jobRecords()
+                        .absence()
+                        .orElseThrow()
+                        .remedy())
+                .contains("jobRecords()");
+        try (Locks locks = service(settings).open(settings)) {
+            assertThat(locks.jobRecords().absence().orElseThrow().remedy()).contains(".set(\"job-records\", \"true\")");
+        }
+        assertThat(service(settings).<Optional<Problem>>visitJobRecords(JobRecords::absence))
+                .isPresent();
+        assertThat(schemas()).isEmpty();
+
+        try (Locks locks = service(settings.set("job-records", "true")).open(settings)) {
+            assertThat(locks.jobRecords().absence()).isEmpty();
+        }
+        assertThat(schemas()).containsExactly("public");
+    }
+
+    @Test
+    void nodes_with_different_search_paths_make_one_table_at_once() throws Exception {
+        mayCreateIn("one", "two", "three");
+        List<JobRecords> all = Stream.of("one", "two", "three").map(this::in).toList();
+
+        List<CompletableFuture<Boolean>> writes = all.stream()
+                .map(each -> CompletableFuture.supplyAsync(
+                        () -> each.replace(ID, "", "first"), work -> new Thread(work).start()))
+                .toList();
+
+        assertThat(writes.stream().map(CompletableFuture::join)).containsExactlyInAnyOrder(true, false, false);
+        assertThat(schemas()).hasSize(1);
+    }
+
+    @Test
+    void with_a_ledger_the_table_is_made_beside_it_when_a_node_connects() throws Exception {
+        mayCreateIn("public", "ops");
+        PostgresLocks locks = database.nodes.open(database.builder("a").ledger("ops"));
+        Nodes.awaitReady(locks);
+        assertThat(schemas()).containsExactly("ops");
+
+        database.execute("drop table ops.highlander_jobs");
+        assertThat(locks.jobRecords().replace(ID, "", "one")).isTrue();
+        assertThat(schemas()).containsExactly("ops");
+    }
+
+    @Test
+    void of_two_tables_a_namespace_keeps_the_one_with_its_records() throws Exception {
+        mayCreateIn("older", "newer");
+        create("older");
+        create("newer", database.role);
+        assertThat(in("older").replace(ID, "", "one")).isTrue();
+
+        create("older", database.role);
+
+        assertThat(in("older").readAll()).isEqualTo(Map.of(ID, "one"));
+        assertThat(records(node().namespace(new Namespace("other"))).readAll()).isEmpty();
+    }
+
+    @Test
+    void each_absence_names_the_statements_that_end_it() throws Exception {
+        JobRecords records = records(node());
+        remedy(records, "There is no table public.highlander_jobs");
+        assertThat(records.replace(ID, "", "one")).isTrue();
+
+        database.execute("revoke update on highlander_jobs from " + database.role);
+        assertThatThrownBy(() -> records.replace(ID, "one", "two"))
+                .isInstanceOf(LocksUnavailableException.class)
+                .hasMessageContaining("grant select, insert, update, delete");
+        remedy(records, "may not change");
+
+        database.execute("alter table highlander_jobs enable row level security");
+        assertThatThrownBy(records::readAll).hasMessageContaining("Row-level security");
+        remedy(records, "Row-level security");
+
+        assertThat(records.readAll()).isEqualTo(Map.of(ID, "one"));
+    }
+
+    @Test
+    void a_table_that_is_dropped_in_use_is_made_again() throws Exception {
+        mayCreateIn("public");
+        JobRecords records = records(node());
+        assertThat(records.replace(ID, "", "one")).isTrue();
+
+        database.execute("drop table highlander_jobs");
+
+        assertThat(records.replace(ID, "one", "two")).isFalse();
+        assertThat(records.replace(ID, "", "two")).isTrue();
+    }
+
+    @Test
+    void a_visitor_reads_with_the_right_to_read_and_writes_with_the_right_to_write() throws Exception {
+        create("public", database.role);
+        LockService service = service(settings());
+        assertThat(service.<Boolean>visitJobRecords(records -> records.replace(ID, "", "one")))
+                .isTrue();
+
+        database.execute("revoke insert, update, delete on highlander_jobs from " + database.role);
+
+        assertThat(service.<Map<String, String>>visitJobRecords(JobRecords::readAll))
+                .isEqualTo(Map.of(ID, "one"));
+        assertThatThrownBy(() -> service.visitJobRecords(records -> records.replace(ID, "one", "")))
+                .hasMessageContaining("grant select, insert, update, delete");
+    }
+
+    private void remedy(JobRecords records, String what) throws SQLException {
+        Problem problem = records.absence().orElseThrow();
+        assertThat(problem.what()).contains(what);
+        database.execute(problem.remedy().replaceFirst(".*? execute: (.*)\\.", "$1"));
+        assertThat(records.absence()).isEmpty();
+    }
+
+    private LockSettings settings() {
+        return LockSettings.of(database.url().jdbcUrl())
+                .namespace(database.nodes.namespace)
+                .set("user", database.role)
+                .set("password", "x");
+    }
+
+    private static LockService service(LockSettings settings) {
+        LockServices services = LockServices.of(Context.PLAIN);
+        return services.configure(services.provider(settings.url()), settings);
+    }
+
+    private PostgresLocks.Builder node() {
+        return database.nodes.builder("a").url(database.url());
+    }
+
+    private JobRecords records(PostgresLocks.Builder node) {
+        return database.nodes.open(node.jobRecords()).jobRecords();
+    }
+
+    private JobRecords in(String searchPath) {
+        Properties driver = new Properties();
+        driver.setProperty("currentSchema", searchPath);
+        return records(node().properties(driver));
+    }
+
+    private void create(String schema, String... roles) throws SQLException {
+        database.execute(String.join(";", PostgresLedger.jobRecords(schema, List.of(roles))));
+    }
+
+    private void mayCreateIn(String... schemas) throws SQLException {
+        for (String schema : schemas) {
+            database.execute("create schema if not exists %s; grant all on schema %s to %s"
+                    .formatted(schema, schema, database.role));
+        }
+    }
+
+    private List<String> schemas() throws SQLException {
+        return database.ask("select schemaname from pg_tables where tablename = 'highlander_jobs'");
+    }
+}
