@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresRuns {
     private static final String OF_LOCK = " where classid = ? and objid = ? and objsubid = ?";
 
+    private static final String COLUMNS = "select now(), token, key, node, began, ended, status, succeeded from ";
+    /** The margin keeps a small correction of the server's clock from repeating a run. */
+    private static final String AHEAD = "began > now() + interval '1 minute'";
+
     private final DatabaseUrl url;
     private final Namespace namespace;
 
@@ -78,7 +82,8 @@ public final class PostgresRuns {
     }
 
     /**
-     * Looks for the latest run of {@code key} that has succeeded and began within {@code window} before now.
+     * Looks for the latest run of {@code key} that has succeeded and began within {@code window} before now. A
+     * {@linkplain #successInTheFuture success in the future} does not count.
      *
      * @throws UnavailableException if the server can't be asked, or there is no table and this role may not make it
      */
@@ -87,7 +92,8 @@ public final class PostgresRuns {
             String latest =
                     "select now(), r.token, r.key, r.node, r.began, r.ended, r.status, r.succeeded from (select 1) one"
                             + " left join (select * from " + table.sql() + OF_LOCK
-                            + " and succeeded and began > now() - ? * interval '1 millisecond' order by began desc limit 1) r on true";
+                            + " and succeeded and not " + AHEAD
+                            + " and began > now() - ? * interval '1 millisecond' order by began desc limit 1) r on true";
             List<?> parameters = List.of(LockId.of(key, namespace), window.toMillis());
             List<Look> one = Query.all(connection, limited(latest), parameters, row -> {
                 Optional<Run> success = row.getString(3) == null ? Optional.empty() : Optional.of(run(connection, row));
@@ -98,7 +104,23 @@ public final class PostgresRuns {
     }
 
     /**
-     * Remembers a run that ended now, and forgets the runs that are older than both thirty days and the latest success.
+     * Finds a success of {@code key} that began more than a minute after the server's present time. The server's clock was ahead
+     * then, or is behind now. {@link #lastSuccess} ignores such a run, and the next success deletes it.
+     *
+     * @throws UnavailableException as for {@link #lastSuccess}
+     */
+    public Optional<Run> successInTheFuture(Key key) {
+        return with((connection, table) -> {
+            String sql =
+                    COLUMNS + table.sql() + OF_LOCK + " and succeeded and " + AHEAD + " order by began desc limit 1";
+            List<?> lock = List.of(LockId.of(key, namespace));
+            return Query.all(connection, limited(sql), lock, row -> run(connection, row)).stream()
+                    .findFirst();
+        });
+    }
+
+    /**
+     * Remembers a run that ended now, and forgets the key's runs that ended more than thirty days ago, except its latest success.
      *
      * @param began when it began by the server's clock, or null if only {@code took} is known
      * @throws UnavailableException as for {@link #lastSuccess}
@@ -120,9 +142,10 @@ public final class PostgresRuns {
                     + " on conflict (classid, objid, objsubid, token) do update set node = excluded.node,"
                     + " began = excluded.began, ended = excluded.ended, status = excluded.status,"
                     + " succeeded = excluded.succeeded";
-            Query.update(
+            Query.durably(
                     connection,
-                    limited(insert),
+                    Query.VISITOR_LOCK_MILLIS,
+                    insert,
                     lock,
                     token,
                     text.write(key.toString()),
@@ -132,9 +155,10 @@ public final class PostgresRuns {
                     status.isPresent() ? status.getAsInt() : null,
                     succeeded);
             String forget = "delete from " + table.sql() + OF_LOCK
-                    + " and ended < now() - interval '30 days' and began < (select max(began) from " + table.sql()
-                    + OF_LOCK + " and succeeded)";
-            return Query.update(connection, limited(forget), lock, lock);
+                    + " and (ended < now() - interval '30 days' and began is distinct from (select max(began) from "
+                    + table.sql() + OF_LOCK + " and succeeded and not " + AHEAD + ") or ? and token <> ? and " + AHEAD
+                    + ")";
+            return Query.update(connection, limited(forget), lock, lock, succeeded, token);
         });
     }
 
@@ -147,8 +171,7 @@ public final class PostgresRuns {
         return besideLedger((connection, ledger) -> {
             LedgerTable table = SideTables.RUNS.in(ledger.schema());
             TableAccess access = TableAccess.of(connection, table);
-            String sql = "select now(), token, key, node, began, ended, status, succeeded from " + table.sql()
-                    + " where token = any (?::bigint[])";
+            String sql = COLUMNS + table.sql() + " where token = any (?::bigint[])";
             try {
                 if (!access.exists() || access.isBlank(connection, Query.VISITOR_LOCK_MILLIS)) {
                     return List.of();
