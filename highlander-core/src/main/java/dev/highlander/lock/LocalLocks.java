@@ -1,5 +1,6 @@
 package dev.highlander.lock;
 
+import dev.highlander.internal.files.LocalJobRecords;
 import dev.highlander.internal.files.LocalMessages;
 import dev.highlander.internal.files.LocalNotes;
 import dev.highlander.internal.files.LockDirectory;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +91,7 @@ public final class LocalLocks implements Locks {
     private final Conditions conditions = new Conditions(Condition.ready());
     private final LocalMessages messages;
     private final LocalNotes notes;
+    private final LocalJobRecords jobRecords;
     private final LockFiles files;
 
     /** Held by whichever thread does this service's work: the service's own thread, or the thread that closes the service. */
@@ -112,6 +115,7 @@ public final class LocalLocks implements Locks {
         this.files = new LockFiles(directory, namespace);
         this.agenda = time.agenda("highlander-local-locks " + node.name());
         this.notes = new LocalNotes(directory, namespace, node, agenda, time, () -> runNow(this::showProblems));
+        this.jobRecords = new LocalJobRecords(directory, namespace, node.run(), false);
         this.messages = new LocalMessages(
                 new MessageFolder(directory, namespace, node.run()), agenda, time, this::notPassedOn, notes::recall);
     }
@@ -355,6 +359,12 @@ public final class LocalLocks implements Locks {
         return Optional.of(notes.board());
     }
 
+    /** {@inheritDoc} They are files in a folder beside the lock files. */
+    @Override
+    public JobRecords jobRecords() {
+        return jobRecords;
+    }
+
     @Override
     public Node node() {
         return node;
@@ -374,6 +384,7 @@ public final class LocalLocks implements Locks {
         }
         lookAlikes.close();
         notes.close();
+        jobRecords.close();
         work.lock();
         try {
             all.forEach(LocalClaim::withdrawNow);
@@ -453,7 +464,7 @@ public final class LocalLocks implements Locks {
         boolean touch = time.nanos() - touchedAt > TOUCH_AFTER_NANOS;
         if (touch) {
             touchedAt = time.nanos();
-            touchNotes();
+            touchTexts();
         }
         List.copyOf(holds).forEach(hold -> hold.watch(touch));
         notes.retry();
@@ -469,9 +480,10 @@ public final class LocalLocks implements Locks {
         showProblems();
     }
 
-    private void touchNotes() {
+    private void touchTexts() {
         try {
             notes.touch();
+            jobRecords.touch(time.instant());
         } catch (IOException e) {
             notPassedOn(e);
         }
@@ -585,8 +597,9 @@ public final class LocalLocks implements Locks {
                 return;
             }
             grantedAt = time.nanos();
+            OptionalLong previous = claim.file.previousToken();
             tellGranted();
-            tellStartable(term.token());
+            tellStartable(term.token(), previous);
         }
 
         void watch(boolean touch) {

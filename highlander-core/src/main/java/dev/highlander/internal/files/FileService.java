@@ -3,6 +3,7 @@ package dev.highlander.internal.files;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocalLocks;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +77,14 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
         } catch (ExecutionException e) {
             throw new LocksUnavailableException(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+        }
+    }
+
+    @Override
+    public <T> T visitJobRecords(Function<JobRecords, T> work) {
+        Node visitor = Node.here();
+        try (LocalLocks locks = open(visitor, defaultLease())) {
+            return work.apply(new LocalJobRecords(locks.directory(), namespace, visitor.run(), true));
         }
     }
 

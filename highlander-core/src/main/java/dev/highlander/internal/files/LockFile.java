@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,6 +62,7 @@ public final class LockFile {
     private @Nullable Object identity;
     private @Nullable FileLock lock;
     private @Nullable LockRecord held;
+    private OptionalLong previousToken = OptionalLong.empty();
 
     /** A claim in the queue. */
     public interface Waiter {
@@ -151,7 +153,7 @@ public final class LockFile {
     public synchronized @Nullable LockRecord tryAcquire(Namespace namespace, Key key, Node node, Instant now)
             throws IOException {
         FileChannel open = open(true);
-        FileLock got = open == null ? null : tryLock(open, false);
+        FileLock got = open == null ? null : tryLock(open, LOCKED_BYTE, false);
         if (open == null || got == null) {
             return null;
         }
@@ -165,6 +167,9 @@ public final class LockFile {
                 write(open, next, slots.free);
                 lock = got;
                 held = next;
+                previousToken = slots.latest == null || slots.torn
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(slots.latest.token());
             }
             return held;
         } finally {
@@ -172,6 +177,17 @@ public final class LockFile {
                 got.release();
             }
         }
+    }
+
+    /** The token of the term before the present one. Empty for a new file, and if a damaged record may hide a term. */
+    public synchronized OptionalLong previousToken() {
+        return previousToken;
+    }
+
+    /** Locks one byte of a file that records no terms. Returns null if another thread or process has that byte. */
+    synchronized @Nullable FileLock tryLockByte(long position) throws IOException {
+        FileChannel open = open(true);
+        return open == null ? null : tryLock(open, position, false);
     }
 
     /** Raises the token of the present term, and so of all later ones. */
@@ -206,7 +222,7 @@ public final class LockFile {
             return Optional.empty();
         }
         // The probe is shared, so that two probing processes do not take each other for holders.
-        FileLock probe = tryLock(open, true);
+        FileLock probe = tryLock(open, LOCKED_BYTE, true);
         if (probe != null) {
             probe.release();
             return Optional.empty();
@@ -316,9 +332,9 @@ public final class LockFile {
         return attributes.fileKey();
     }
 
-    private static @Nullable FileLock tryLock(FileChannel open, boolean shared) throws IOException {
+    private static @Nullable FileLock tryLock(FileChannel open, long position, boolean shared) throws IOException {
         try {
-            return uninterrupted(() -> open.tryLock(LOCKED_BYTE, 1, shared));
+            return uninterrupted(() -> open.tryLock(position, 1, shared));
         } catch (OverlappingFileLockException e) {
             return null; // another class loader in this JVM has the lock
         }
@@ -369,7 +385,7 @@ public final class LockFile {
                 "Let the user " + LocalNotes.user() + " read and write it, as with \"chmod g+rw\" for its group."));
     }
 
-    private interface Io<T extends @Nullable Object> {
+    interface Io<T extends @Nullable Object> {
         T run() throws IOException;
     }
 
@@ -377,12 +393,12 @@ public final class LockFile {
      * Runs {@code io} with the interrupt flag cleared. An interrupt would close the channel, and so release every lock
      * that this process has on the file.
      */
-    private static <T extends @Nullable Object> T uninterrupted(Io<T> io) throws IOException {
+    static <T extends @Nullable Object> T uninterrupted(Io<T> io) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
             return io.run();
         } catch (ClosedChannelException e) {
-            throw new IOException("The lock file was closed by an interrupt.", e);
+            throw new IOException("The file was closed by an interrupt.", e);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -4,7 +4,9 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -28,19 +30,19 @@ import java.util.function.BiConsumer;
 
 /**
  * Short texts that all nodes of a namespace see: a folder beside the lock files, with a file for each text. One thread at a time may
- * write.
+ * write a text.
  */
 public final class TextFolder {
     private static final String SUFFIX = ".txt";
 
     private final Path folder;
-    private final Path unfinished;
+    private final UUID run;
 
     /** {@code kind} names the folder, such as {@code notes}. {@code run} identifies this process. */
     public TextFolder(Path directory, String kind, Namespace namespace, UUID run) {
         long hash = new Key.Named("highlander " + kind).hash(namespace);
         this.folder = directory.resolve(String.format("%s-%016x", kind, hash));
-        this.unfinished = folder.resolve(run + ".part");
+        this.run = run;
     }
 
     Path path() {
@@ -52,6 +54,7 @@ public final class TextFolder {
         try {
             Files.createDirectory(folder); // not the parent, which may have been moved away
             Sharing.withReaders(folder);
+            forceNames(folder.resolveSibling("."));
         } catch (FileAlreadyExistsException e) {
             // An earlier write has created the folder.
         }
@@ -59,6 +62,17 @@ public final class TextFolder {
 
     /** Writes a text atomically. An empty text removes the earlier one. */
     public void write(String name, String text) throws IOException {
+        write(name, text, false);
+    }
+
+    /** Like {@link #write}, but the result survives a power failure. */
+    void writeDurably(String name, String text) throws IOException {
+        write(name, text, true);
+        forceNames(folder);
+    }
+
+    private void write(String name, String text, boolean durably) throws IOException {
+        Path unfinished = folder.resolve(run + "-" + name + ".part");
         Path file = folder.resolve(name + SUFFIX);
         if (text.isEmpty()) {
             Files.deleteIfExists(file);
@@ -74,11 +88,31 @@ public final class TextFolder {
                 LinkOption.NOFOLLOW_LINKS); // root must not follow a link in another user's folder
         Sharing.withReaders(unfinished);
         try {
+            if (durably) {
+                force(unfinished, StandardOpenOption.WRITE);
+            }
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (AtomicMoveNotSupportedException e) {
             Files.move(unfinished, file, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(unfinished); // a sticky folder refuses the move over another user's file
+        }
+    }
+
+    private static void forceNames(Path directory) throws IOException {
+        try {
+            force(directory, StandardOpenOption.READ);
+        } catch (AccessDeniedException e) {
+            // Windows can't open a directory.
+        }
+    }
+
+    private static void force(Path path, StandardOpenOption how) throws IOException {
+        try (FileChannel open = FileChannel.open(path, how, LinkOption.NOFOLLOW_LINKS)) {
+            LockFile.uninterrupted(() -> {
+                open.force(true);
+                return open;
+            });
         }
     }
 
