@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The five tables of {@link JdbcLocks}: their definitions for each database, and the rows that nodes write. */
+/** The tables of {@link JdbcLocks}: their definitions for each database, and the rows that nodes write. */
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
 class PromisedTablesTest {

@@ -15,6 +15,7 @@ import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
@@ -139,6 +140,12 @@ public final class JdbcLocks implements Locks {
         return Optional.of(session.notes);
     }
 
+    /** {@inheritDoc} They are rows of a table of their own, and use a second connection. */
+    @Override
+    public JobRecords jobRecords() {
+        return session.jobRecords;
+    }
+
     /** Each read briefly opens a second connection, and waits for a heartbeat from each holder. */
     @Override
     public Optional<KeyDirectory> keyDirectory() {
@@ -192,7 +199,7 @@ public final class JdbcLocks implements Locks {
         /**
          * Uses the application's data source. This node needs one connection for itself. With HikariCP and Tomcat's pool, the
          * node connects outside the pool, unless the pool does more than log in, such as setting a schema. Otherwise the node
-         * takes one connection from the data source and keeps it.
+         * takes one connection from the data source and keeps it. Jobs borrow another one for each of their records.
          */
         public Builder dataSource(DataSource source) {
             dataSource = Objects.requireNonNull(source, "dataSource");

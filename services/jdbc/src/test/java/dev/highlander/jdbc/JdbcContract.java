@@ -25,8 +25,13 @@ abstract class JdbcContract extends LocksContract {
     static final String USER = "ordinary";
 
     private static final Lease LEASE = Lease.of(Duration.ofSeconds(10));
-    private static final List<String> TABLES =
-            List.of("highlander_node", "highlander_key", "highlander_server", "highlander_message", "highlander_note");
+    private static final List<String> TABLES = List.of(
+            "highlander_node",
+            "highlander_key",
+            "highlander_server",
+            "highlander_message",
+            "highlander_note",
+            "highlander_job");
 
     abstract String url();
 

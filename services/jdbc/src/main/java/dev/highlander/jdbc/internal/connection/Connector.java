@@ -8,6 +8,11 @@ public interface Connector {
     /** May block without limit, depending on the driver. */
     Connection open() throws SQLException;
 
+    /** Whether {@link #open} takes a connection from the application's data source, which may be a pool. */
+    default boolean borrows() {
+        return false;
+    }
+
     /** Describes the database for messages, without a password. */
     String where();
 }

@@ -44,6 +44,11 @@ public final class DataSourceConnector implements Connector {
     }
 
     @Override
+    public boolean borrows() {
+        return besideThePool().isEmpty();
+    }
+
+    @Override
     public String where() {
         return besideThePool().map(UrlConnector::where).orElse(source.getClass().getSimpleName());
     }

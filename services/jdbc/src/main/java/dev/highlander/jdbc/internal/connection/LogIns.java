@@ -18,6 +18,7 @@ public final class LogIns {
     // Guarded by this.
     private CompletableFuture<Connection> latest = new CompletableFuture<>();
     private @Nullable Connection spare;
+    private Time.@Nullable Fork loggingIn;
     private boolean closed;
 
     public LogIns(Time time, Connector connector, String node) {
@@ -36,7 +37,7 @@ public final class LogIns {
             latest.complete(spare);
             spare = null;
         } else {
-            var unused = time.fork("highlander-jdbc-log-in " + node, this::logIn);
+            loggingIn = time.fork("highlander-jdbc-log-in " + node, this::logIn);
         }
         return latest;
     }
@@ -74,6 +75,14 @@ public final class LogIns {
         if (spare != null) {
             abort(spare);
             spare = null;
+        }
+    }
+
+    /** Closes, and interrupts a log-in that was cancelled. A pool may otherwise keep that thread waiting for ever. */
+    public synchronized void giveUp() {
+        close();
+        if (loggingIn != null && latest.isCancelled()) {
+            loggingIn.interrupt();
         }
     }
 

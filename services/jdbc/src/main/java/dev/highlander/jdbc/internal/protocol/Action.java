@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.protocol;
 import dev.highlander.lock.Loss;
 import dev.highlander.spi.Moment;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** An order of {@link TableProtocol} to its runner. */
 public sealed interface Action {
@@ -12,8 +13,8 @@ public sealed interface Action {
     /** Closes the connection, because no reply came within {@code limit} nanoseconds. */
     record Disconnect(long limit) implements Action {}
 
-    /** The child may start while the trust of {@code run} lasts. */
-    record Grant(long claim, long hold, String run, long token) implements Action {}
+    /** The child may start while the trust of {@code run} lasts. {@code previous} is the token of the term before, if certain. */
+    record Grant(long claim, long hold, String run, long token, OptionalLong previous) implements Action {}
 
     /** All holds of {@code run} are trusted for a lease that begins at {@code from}. */
     record Trust(String run, Moment from) implements Action {}

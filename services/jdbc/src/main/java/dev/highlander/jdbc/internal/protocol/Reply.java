@@ -18,8 +18,16 @@ public sealed interface Reply {
     /** The row of one run. */
     record NodeRow(String run, long beat, long freed, long lease) {}
 
-    /** Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the run. */
-    record Keys(Map<String, Long> tokens) implements Reply {}
+    /**
+     * Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the run.
+     *
+     * @param holders the runs that hold the other keys of a {@link Request.Find}
+     */
+    record Keys(Map<String, Long> tokens, Map<String, String> holders) implements Reply {
+        public Keys(Map<String, Long> tokens) {
+            this(tokens, Map.of());
+        }
+    }
 
     record Texts(List<TextRow> rows) implements Reply {}
 

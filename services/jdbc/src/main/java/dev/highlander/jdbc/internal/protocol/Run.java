@@ -1,6 +1,10 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.spi.Moment;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One row of this node in the table of nodes, from its insert until nothing depends on it any more. */
@@ -23,9 +27,36 @@ final class Run {
     long freed;
 
     long freedTold;
+    /**
+     * The other runs of the first poll whose beats have not changed since. Such a row may be left over from before a failover. Null
+     * before that poll.
+     */
+    private @Nullable Map<String, Long> unproven;
 
     Run(String id, Server server) {
         this.id = id;
         this.server = server;
+    }
+
+    void polled(List<NodeRow> rows) {
+        boolean isFirst = unproven == null;
+        Map<String, Long> beats = unproven == null ? new HashMap<>() : unproven;
+        for (NodeRow row : rows) {
+            if (isFirst && !row.run().equals(id)) {
+                beats.put(row.run(), row.beat());
+            } else {
+                beats.computeIfPresent(row.run(), (run, first) -> first == row.beat() ? first : null);
+            }
+        }
+        unproven = beats;
+    }
+
+    boolean hasPolled() {
+        return unproven != null;
+    }
+
+    /** Whether a run that had a row after the first poll has lived on this incarnation of the server. */
+    boolean sharesServerWith(@Nullable String other) {
+        return other != null && unproven != null && !unproven.containsKey(other);
     }
 }

@@ -12,6 +12,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -265,6 +267,7 @@ public final class TableProtocol {
         free.clear();
         setbacks.clear();
         contests.forEach((key, contest) -> unknown.put(key, contest.name)); // the next server may have lost these rows
+        contests.values().forEach(contest -> contest.lastHolder = null);
         countDiffers = false;
         for (Tenure held : holds.values()) {
             if (held.run() == ended) {
@@ -475,6 +478,7 @@ public final class TableProtocol {
             readFreeAt = now.at();
         } else if (done.request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
             found(find, keys.tokens());
+            keys.holders().forEach(this::isHeld);
         } else if (done.request instanceof Request.Take take && reply instanceof Reply.Keys keys) {
             took(take, keys.tokens());
         } else if (done.request instanceof Request.Release release && reply instanceof Reply.Rows) {
@@ -611,6 +615,7 @@ public final class TableProtocol {
         over.forEach(each -> ours.add(each.id));
         if (run != null) {
             ours.add(run.id);
+            run.polled(rows);
             for (NodeRow row : rows) {
                 if (row.run().equals(run.id)) {
                     run.lowestBeat = Math.max(run.lowestBeat, row.beat()); // heartbeats whose replies were lost
@@ -636,6 +641,24 @@ public final class TableProtocol {
         }
     }
 
+    private void isHeld(String key, String holder) {
+        Contest contest = contests.get(key);
+        if (contest != null && run != null && run.hasPolled() && !isPresent(holder)) {
+            contest.lastHolder = holder;
+        }
+    }
+
+    /**
+     * A failover may have lost later terms than the row shows. The row's token is certain only if the key has had a holder on this
+     * incarnation of the server, because each later term has then changed the row.
+     */
+    private static OptionalLong previousToken(Run present, Contest contest, Request.Take take) {
+        return present.sharesServerWith(contest.lastHolder)
+                ? OptionalLong.of(
+                        Objects.requireNonNull(take.keys().get(contest.key)).seen())
+                : OptionalLong.empty();
+    }
+
     private void took(Request.Take take, Map<String, Long> taken) {
         free.keySet().removeAll(take.keys().keySet());
         if (run == null || !isPresent(take.run())) {
@@ -652,7 +675,9 @@ public final class TableProtocol {
             run.holds++;
             holds.put(held.id(), held);
             open.remove(contest.key);
-            actions.add(new Action.Grant(held.claim(), held.id(), run.id, held.token()));
+            actions.add(
+                    new Action.Grant(held.claim(), held.id(), run.id, held.token(), previousToken(run, contest, take)));
+            contest.lastHolder = run.id;
         }
     }
 
@@ -683,7 +708,10 @@ public final class TableProtocol {
         tokens.forEach((key, token) -> {
             Contest contest = contests.get(key);
             if (contest == null || contest.held == null || contest.held.run() != present) {
-                givenUp.putIfAbsent(key, token);
+                boolean neverStarted = givenUp.putIfAbsent(key, token) == null;
+                if (neverStarted && contest != null) {
+                    contest.lastHolder = null; // the row no longer shows the last term that could start a child
+                }
             }
         });
     }

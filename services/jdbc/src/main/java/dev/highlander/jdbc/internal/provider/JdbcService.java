@@ -2,11 +2,13 @@ package dev.highlander.jdbc.internal.provider;
 
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
+import dev.highlander.jdbc.internal.session.TableJobRecords;
 import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** The tables of one SQL database. */
@@ -49,6 +52,7 @@ final class JdbcService implements LockService {
     private final ServiceUrl settings;
     private final boolean notReplicated;
     private final Context context;
+    private final UrlConnector connector;
     private final TableDirectory directory;
 
     JdbcService(Namespace namespace, String url, ServiceUrl settings, Context context) {
@@ -60,8 +64,8 @@ final class JdbcService implements LockService {
         Properties logIn = new Properties();
         settings.get("user").ifPresent(user -> logIn.setProperty("user", user));
         settings.get("password").ifPresent(password -> logIn.setProperty("password", password));
-        this.directory = new TableDirectory(
-                new UrlConnector(url, logIn), settings.get("schema").orElse(null));
+        this.connector = new UrlConnector(url, logIn);
+        this.directory = new TableDirectory(connector, settings.get("schema").orElse(null));
     }
 
     @Override
@@ -121,6 +125,13 @@ final class JdbcService implements LockService {
     @Override
     public Optional<Map<String, String>> notes() throws InterruptedException {
         return directory.notes(namespace);
+    }
+
+    @Override
+    public <T> T visitJobRecords(Function<JobRecords, T> work) throws InterruptedException {
+        try (TableJobRecords records = TableJobRecords.ofVisitor(connector, namespace, directory.place())) {
+            return work.apply(records);
+        }
     }
 
     /** Connects as a node that claims nothing, because only nodes read the table of messages. */

@@ -12,6 +12,7 @@ import dev.highlander.jdbc.internal.sql.Identity;
 import dev.highlander.jdbc.internal.sql.MemoryDatabases;
 import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.RunId;
+import dev.highlander.jdbc.internal.sql.TablePlace;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -41,6 +42,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,7 @@ public final class JdbcSession {
     public final Listeners<Check> checks = new Listeners<>();
     public final MessageBoard messages = new MessageBoard(text -> on(new Event.Say(text)), () -> {}, ANSWER_TIME);
     public final NoteBoard notes = new NoteBoard(new Store(), () -> on(new Event.Recall()));
+    public final TableJobRecords jobRecords;
 
     private final TableRules rules;
     private final Time time;
@@ -75,6 +79,9 @@ public final class JdbcSession {
     private final Map<Object, CompletableFuture<Reply>> unanswered = new ConcurrentHashMap<>();
 
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    private final CountDownLatch placed = new CountDownLatch(1);
+    private volatile @Nullable TablePlace place;
 
     private @Nullable TableLink link;
     /** The trust in all holds of the latest run. */
@@ -110,6 +117,12 @@ public final class JdbcSession {
         this.connector = connector;
         this.identity = identity;
         this.logIns = new LogIns(time, connector, identity.name());
+        this.jobRecords = new TableJobRecords(
+                connector,
+                identity.namespace(),
+                identity.name(),
+                this::awaitPlace,
+                () -> conditions.present().isReached());
         this.protocol = new TableProtocol(rules, () -> RunId.random(identity.namespace()));
         this.work = time.agenda("highlander-jdbc " + identity.name());
         this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
@@ -126,6 +139,18 @@ public final class JdbcSession {
 
     public CompletableFuture<Optional<Holder>> holder(String id) {
         return ask(number -> new Request.Ask(number, id), reply -> ((Reply.Held) reply).holder());
+    }
+
+    /** Jobs wait until this node has accepted the server and its tables, so that they create no table in a wrong place. */
+    private TablePlace awaitPlace() throws InterruptedException {
+        var unused = placed.await(JobLink.LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+        TablePlace known = place;
+        if (known == null) {
+            Problem why =
+                    conditions.present().problem().orElseGet(() -> Problems.noReply(connector.where(), JobLink.LIMIT));
+            throw new LocksUnavailableException(why.toString(), null);
+        }
+        return known;
     }
 
     private final class Store implements NoteBoard.Store {
@@ -234,7 +259,7 @@ public final class JdbcSession {
             trust(trusted);
         } else if (action instanceof Action.Grant grant) {
             if (trust != null) {
-                claimants.granted(grant.claim(), grant.hold(), grant.token(), trust, time.nanos());
+                claimants.granted(grant.claim(), grant.hold(), grant.token(), grant.previous(), trust, time.nanos());
             }
         } else if (action instanceof Action.Lose lose) {
             claimants.lost(lose.hold(), lose.why());
@@ -293,6 +318,8 @@ public final class JdbcSession {
         warning = done.warning();
         if (done.reply() instanceof Reply.Looked looked) {
             longestLease = looked.server().longestLease();
+            place = done.place();
+            placed.countDown();
         }
         return done.reply();
     }
@@ -346,6 +373,8 @@ public final class JdbcSession {
         ended = true;
         disconnect();
         logIns.close();
+        jobRecords.close();
+        placed.countDown();
         MemoryDatabases.forget(identity.owner());
         conditions.become(Condition.closed(), telling::execute);
         telling.execute(() -> {

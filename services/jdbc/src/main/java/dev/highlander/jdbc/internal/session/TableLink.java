@@ -8,6 +8,7 @@ import dev.highlander.jdbc.internal.sql.Dialect;
 import dev.highlander.jdbc.internal.sql.Identity;
 import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.RefusedException;
+import dev.highlander.jdbc.internal.sql.TablePlace;
 import dev.highlander.jdbc.internal.sql.Tables;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.time.Time;
@@ -38,7 +39,11 @@ final class TableLink {
     sealed interface Result {}
 
     /** The database has replied. A {@code warning} is a problem that an operator should fix nevertheless. */
-    record Done(Reply reply, Dialect dialect, @Nullable Problem warning) implements Result {}
+    record Done(
+            Reply reply,
+            Dialect dialect,
+            @Nullable TablePlace place,
+            @Nullable Problem warning) implements Result {}
 
     record Failed(Problem problem) implements Result {}
 
@@ -96,7 +101,8 @@ final class TableLink {
                 tables = new Tables(connection.get(), identity, time);
             }
             Reply reply = tables.execute(request);
-            return new Done(reply, tables.dialect(), tables.warning().orElse(null));
+            return new Done(
+                    reply, tables.dialect(), tables.place(), tables.warning().orElse(null));
         } catch (RefusedException e) {
             return new Failed(e.problem());
         } catch (ExecutionException e) {

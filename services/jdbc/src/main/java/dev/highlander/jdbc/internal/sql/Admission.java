@@ -79,14 +79,19 @@ final class Admission {
 
     /** Refuses a replica or a read-only server. A replica may accept writes, which its primary never sees. */
     private void checkRole() throws SQLException, RefusedException {
+        mayBeReplica = checkRole(statements, url).contains(Dialect.REPLICA_OR_SOURCE);
+    }
+
+    /** Returns the roles of a server that is not refused. */
+    static List<String> checkRole(Statements statements, String url) throws SQLException, RefusedException {
         List<String> roles = new ArrayList<>();
-        for (String query : dialect.roles()) {
+        for (String query : statements.dialect().roles()) {
             roles.addAll(statements.tryToQuery(Sql.of(query), row -> row.getString(1)));
         }
         if (roles.contains(Dialect.READ_ONLY) || roles.contains(Dialect.REPLICA)) {
             throw new RefusedException(Problems.replica(PublicUrl.of(url), roles.contains(Dialect.REPLICA)));
         }
-        mayBeReplica = roles.contains(Dialect.REPLICA_OR_SOURCE);
+        return roles;
     }
 
     Optional<Problem> warning() {

@@ -272,9 +272,9 @@ public enum Dialect {
 
     /** Returns the statements that create the tables, each without its semicolon. {@code longestLease} is in milliseconds. */
     public final List<String> schema(long longestLease) {
-        String text = this == ORACLE ? "varchar2" : "varchar";
+        String text = textType();
         String number = this == ORACLE ? "number(19)" : "bigint";
-        String end = this == MYSQL || this == MARIADB ? ") engine=InnoDB" : ")";
+        String end = tableEnd();
         List<String> all = new ArrayList<>();
         all.add("create table highlander_node (\n"
                 + "  run_id " + text + "(36) not null primary key,\n"
@@ -298,12 +298,29 @@ public enum Dialect {
                 + "  namespace_id " + text + "(64) not null,\n"
                 + "  text_sent " + text + "(" + Messages.MAX_LENGTH + ") not null,\n"
                 + "  primary key (sender, number_sent)\n" + end);
-        all.add("create table highlander_note (\n"
-                + "  namespace_id " + text + "(64) not null,\n"
-                + "  note_id " + text + "(36) not null,\n"
-                + "  text_kept " + text + "(" + Messages.MAX_LENGTH + ") not null,\n"
-                + "  primary key (namespace_id, note_id)\n" + end);
+        all.add(textTable(NoteTable.NAME, "note_id"));
+        all.add(jobTable());
         all.add("insert into highlander_server (id, settled, longest_lease_ms) values (1, '-', " + longestLease + ")");
         return all;
+    }
+
+    final String jobTable() {
+        return textTable(JobTable.NAME, "job_id");
+    }
+
+    private String textTable(String name, String id) {
+        return "create table " + name + " (\n"
+                + "  namespace_id " + textType() + "(64) not null,\n"
+                + "  " + id + " " + textType() + "(36) not null,\n"
+                + "  text_kept " + textType() + "(" + Messages.MAX_LENGTH + ") not null,\n"
+                + "  primary key (namespace_id, " + id + ")\n" + tableEnd();
+    }
+
+    private String textType() {
+        return this == ORACLE ? "varchar2" : "varchar";
+    }
+
+    private String tableEnd() {
+        return this == MYSQL || this == MARIADB ? ") engine=InnoDB" : ")";
     }
 }

@@ -17,7 +17,7 @@ public final class Problems {
     /** After these problems a node tries again soon, since the next attempt may reach a server that is back. */
     private static final Set<String> OUTAGES = Set.of("UNREACHABLE", "NO_REPLY", "READ_ONLY", "DATABASE_ERROR");
 
-    private static final String GRANTS = "select, insert, update and delete on Highlander's five tables";
+    private static final String GRANTS = "select, insert, update and delete on Highlander's tables";
     private static final String PRINTER = "\"highlander schema --database NAME\"";
     private static final String RETRIES = " This node tries again by itself.";
     private static final String SCHEMA_SETTING =
@@ -35,7 +35,7 @@ public final class Problems {
 
     /** Whether the connection can be used further. */
     public static boolean keepsConnection(Problem problem) {
-        return problem.code().equals("LOCKED") || problem.code().equals("NOTES_DENIED");
+        return Set.of("LOCKED", "NOTES_DENIED", "JOBS_DENIED").contains(problem.code());
     }
 
     /**
@@ -186,6 +186,42 @@ public final class Problems {
                 "Highlander can't " + verb + " the drains and pauses, because another transaction locks the table"
                         + " highlander_note: " + text(e) + ".",
                 "Commit or end that transaction." + RETRIES);
+    }
+
+    static Problem jobsDenied(String user, SQLException e, String sql) {
+        return new Problem(
+                "JOBS_DENIED",
+                "The table highlander_job, for the records of jobs, is missing or the user " + user
+                        + " may not use it: " + text(e) + ".",
+                "Execute \"" + sql + "\".");
+    }
+
+    static Problem jobsHidden(String user, String createPolicy) {
+        return new Problem(
+                "JOBS_DENIED",
+                "Row-level security hides the records of jobs in the table highlander_job from the user " + user + ".",
+                "Execute \"" + createPolicy + " using (true)\". It leaves access to the grants on the table.");
+    }
+
+    static Problem jobsLocked(SQLException e) {
+        return new Problem(
+                "LOCKED",
+                "Another transaction locks the records of jobs in the table highlander_job: " + text(e) + ".",
+                "Commit or end that transaction, or find out why statements stall.");
+    }
+
+    public static Problem noJobConnection(String where, Duration limit) {
+        return new Problem(
+                "NO_REPLY",
+                "No connection to the database at " + where + " came within " + DurationText.of(limit) + ".",
+                "Check the server and the network. If a pool is exhausted, make it larger.");
+    }
+
+    public static Problem oneConnectionOnly(Problem why) {
+        return new Problem(
+                "JOBS_NO_CONNECTION",
+                "The records of jobs need a second connection, and this node has never got one. " + why.what(),
+                "Make the pool, or the limit of this user's connections, one larger.");
     }
 
     public static Problem untested(Dialect dialect) {

@@ -33,6 +33,8 @@ public final class Statements {
     private final Lease lease;
     /** The quoted schema and a dot, or empty to use the connection's default schema. */
     private final String prefix;
+    /** Whether each statement brings its own limit and commits durably, because the session must stay as it is. */
+    private final boolean leavesSession;
 
     public interface RowReader<T> {
         T read(ResultSet row) throws SQLException;
@@ -42,11 +44,12 @@ public final class Statements {
         T read(Statement executed) throws SQLException;
     }
 
-    private Statements(Connection connection, Dialect dialect, Lease lease, String prefix) {
+    private Statements(Connection connection, Dialect dialect, Lease lease, String prefix, boolean leavesSession) {
         this.connection = connection;
         this.dialect = dialect;
         this.lease = lease;
         this.prefix = prefix;
+        this.leavesSession = leavesSession;
     }
 
     /** Prepares a connection that was just opened. A null schema means the connection's default schema. */
@@ -54,7 +57,7 @@ public final class Statements {
             throws SQLException, RefusedException {
         connection.setAutoCommit(true);
         limitSilence(connection, lease);
-        Statements statements = new Statements(connection, Dialect.of(connection), lease, "");
+        Statements statements = new Statements(connection, Dialect.of(connection), lease, "", false);
         for (String each : statements.dialect.limits(statements.lockWaitMillis())) {
             statements.tryToExecute(each);
         }
@@ -66,6 +69,12 @@ public final class Statements {
             throw new RefusedException(Problems.noSchema(schema));
         }
         return statements.in(stored);
+    }
+
+    /** Uses the tables at {@code place}. Only auto-commit is changed, so the connection may go back to a pool. */
+    static Statements at(Connection connection, TablePlace place) throws SQLException {
+        connection.setAutoCommit(true);
+        return new Statements(connection, place.dialect(), Lease.DEFAULT, place.prefix(), true);
     }
 
     /** The session enforces the reply limit by closing the connection. This longer timeout frees the thread if closing fails. */
@@ -89,8 +98,33 @@ public final class Statements {
 
     /** Returns statements for the tables of {@code schema}, which is spelled as in the catalog. */
     Statements in(String schema) throws SQLException {
+        return new Statements(connection, dialect, lease, quoted(schema), leavesSession);
+    }
+
+    private String quoted(String name) throws SQLException {
         String quote = connection.getMetaData().getIdentifierQuoteString();
-        return new Statements(connection, dialect, lease, quote + schema.replace(quote, quote + quote) + quote + ".");
+        return quote + name.replace(quote, quote + quote) + quote + ".";
+    }
+
+    /** Returns the prefix with which another connection finds the tables of this one. */
+    String fullPrefix() throws SQLException {
+        String schema = prefix.isEmpty() ? defaultPrefix() : prefix;
+        return dialect == Dialect.SQL_SERVER && !schema.isEmpty() ? quoted(connection.getCatalog()) + schema : schema;
+    }
+
+    /** The tables need not be in the connection's own schema: a search path or a synonym may lead to them. */
+    private String defaultPrefix() throws SQLException {
+        List<String> found = switch (dialect) {
+            case POSTGRES ->
+                tryToQuery(
+                        Sql.of("select nspname from pg_namespace n, pg_class c"
+                                + " where n.oid = relnamespace and c.oid = to_regclass('highlander_server')"),
+                        row -> row.getString(1));
+            case MYSQL, MARIADB -> tryToQuery(Sql.of("select database()"), row -> row.getString(1));
+            case SQL_SERVER, ORACLE, H2, HSQLDB -> List.copyOf(schemasWithTables());
+        };
+        String schema = found.size() > 1 ? connection.getSchema() : found.isEmpty() ? null : found.get(0);
+        return schema == null ? "" : quoted(schema);
     }
 
     /** Oracle and H2 store a plain name in capitals. */
@@ -212,7 +246,9 @@ public final class Statements {
                     statement.setString(i + 1, sql.values().get(i).toString());
                 }
             }
-            if (dialect == Dialect.ORACLE) { // Oracle has no lock timeout for a session
+            // Oracle has no lock timeout for a session. H2 has a short one by default, and would apply this limit to
+            // the session.
+            if (dialect == Dialect.ORACLE || (leavesSession && dialect != Dialect.H2)) {
                 statement.setQueryTimeout(Dialect.seconds(lease.replyLimit() / MILLI));
             }
             statement.execute();
@@ -226,7 +262,8 @@ public final class Statements {
      */
     private <T> T executeOnPostgres(Sql sql, ResultReader<T> result) throws SQLException {
         StringBuilder text = new StringBuilder("select set_config('lock_timeout', '" + lockWaitMillis() + "', true),"
-                + " set_config('statement_timeout', '" + lease.length().toMillis() + "', true); ");
+                + " set_config('statement_timeout', '" + lease.length().toMillis() + "', true)"
+                + (leavesSession ? ", set_config('synchronous_commit', 'on', true); " : "; "));
         String[] parts = sql.text().split("\\?", -1);
         for (int i = 0; i < parts.length; i++) {
             text.append(qualified(parts[i]))

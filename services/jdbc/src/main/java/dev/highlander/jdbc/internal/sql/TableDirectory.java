@@ -152,6 +152,16 @@ public final class TableDirectory {
         }
     }
 
+    /** Finds the tables for a visitor's second connection. */
+    public TablePlace place() throws InterruptedException {
+        try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
+            Statements statements = on(visit.connection);
+            return new TablePlace(statements.dialect(), statements.fullPrefix(), "");
+        } catch (SQLException e) {
+            throw unavailable(Problems.of(e, connector.where()), e);
+        }
+    }
+
     /**
      * Waits for no heartbeat. So the row of a dead node counts as connected until another node deletes it, or until this object
      * has seen it silent for 1.25 leases.

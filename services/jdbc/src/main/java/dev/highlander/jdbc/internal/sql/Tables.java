@@ -5,6 +5,7 @@ import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.jdbc.internal.protocol.Reply.TextRow;
 import dev.highlander.jdbc.internal.protocol.Request;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
+import dev.highlander.jdbc.internal.protocol.Server;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
@@ -37,6 +38,8 @@ public final class Tables {
     /** Whether this user may read the tables of messages and notes, by table name. */
     private final Map<String, Boolean> readable = new HashMap<>();
 
+    private @Nullable TablePlace place;
+
     /** A row of {@link TableSql#read}. {@code run} is null unless the holder has a row. */
     record KeyRow(
             String key, long token, String name, @Nullable String run) {
@@ -58,6 +61,11 @@ public final class Tables {
 
     public Dialect dialect() {
         return statements.dialect();
+    }
+
+    /** Where the tables are. Null before the first {@link Request.Look} on this connection. */
+    public @Nullable TablePlace place() {
+        return place;
     }
 
     /** Returns the most important problem that an operator should fix, although requests succeed. */
@@ -90,7 +98,7 @@ public final class Tables {
 
     private Reply reply(Request request) throws SQLException, RefusedException {
         if (request instanceof Request.Look) {
-            return new Reply.Looked(admission.look());
+            return new Reply.Looked(look());
         } else if (request instanceof Request.Enter enter) {
             String name = AsciiText.write(identity.name(), LONGEST_NODE);
             return rows(Sql.of(
@@ -143,6 +151,13 @@ public final class Tables {
                             .findFirst());
         }
         throw new IllegalArgumentException("No statement for " + request + ".");
+    }
+
+    private Server look() throws SQLException, RefusedException {
+        Server server = admission.look();
+        place = new TablePlace(
+                dialect(), place == null ? statements.fullPrefix() : place.prefix(), server.incarnation());
+        return server;
     }
 
     private Reply poll() throws SQLException {
@@ -218,10 +233,13 @@ public final class Tables {
     private Reply find(Map<String, String> names) throws SQLException {
         Map<String, String> missing = new TreeMap<>(names);
         Map<String, Long> free = new TreeMap<>();
+        Map<String, String> holders = new TreeMap<>();
         for (KeyRow row : statements.query(TableSql.read(names.keySet()), KeyRow::read)) {
             missing.remove(row.key);
             if (row.run == null) {
                 free.put(row.key, row.token);
+            } else {
+                holders.put(row.key, row.run);
             }
         }
         if (!missing.isEmpty()) {
@@ -229,7 +247,7 @@ public final class Tables {
             statements.update(sql.create(missing));
             missing.keySet().forEach(key -> free.put(key, 0L));
         }
-        return new Reply.Keys(free);
+        return new Reply.Keys(free, holders);
     }
 
     /** The statement only returns how many keys it took. If it took some but not all, a second statement reads which ones. */

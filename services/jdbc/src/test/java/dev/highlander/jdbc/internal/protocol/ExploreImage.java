@@ -77,6 +77,8 @@ final class ExploreImage extends Image {
                     "Beats.rules",
                     "Setbacks.rules",
                     "Run.lowestBeat",
+                    "Run.unproven", // this and the next only decide about the previous token
+                    "Contest.lastHolder",
                     "Beat.lowestBeat",
                     "Take.lowestBeat",
                     "Mailbox.newId",

@@ -91,6 +91,9 @@ final class ExploreTables {
         Request request = requests.get(statement.request);
         Set<String> seen = statement.begun == 0 ? Set.copyOf(tables.runs()) : runs.get(statement.begun - 1);
         Reply reply = tables.execute(request, seen, 0);
+        if (reply instanceof Reply.Keys keys) {
+            reply = new Reply.Keys(keys.tokens()); // the holders decide about no key, and would multiply the states
+        }
         State after = tables.state();
         if (request instanceof Request.Beat beat && reply.equals(new Reply.Rows(1))) {
             Map<String, NodeRow> nodes = new HashMap<>(after.nodes());

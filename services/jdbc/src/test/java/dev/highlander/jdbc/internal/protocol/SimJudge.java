@@ -13,7 +13,9 @@ final class SimJudge {
     private final Map<String, Long> lastStop = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
     private final List<String> idle = new ArrayList<>();
+    private final List<String> wrongPrevious = new ArrayList<>();
     private int starts;
+    private int named;
 
     /** A child does something from now on: it has started, or its process has resumed. */
     void runs(Object child, String key, String node) {
@@ -35,6 +37,25 @@ final class SimJudge {
         if (before != null && before >= token) {
             violated("the token of " + key + " fell from " + before + " to " + token);
         }
+    }
+
+    /** A grant names the term before it. A late grant may find that a later term has begun. */
+    void follows(String key, long token, long previous) {
+        long highest = highestToken.getOrDefault(key, 0L);
+        if (previous < highest && highest < token) {
+            wrongPrevious.add("the term " + highest + " of " + key + " came between " + previous + " and " + token);
+        }
+        named++;
+    }
+
+    /** Kept apart from the violations, so that each mutant still has to cause two copies or a falling token. */
+    List<String> wrongPrevious() {
+        return wrongPrevious;
+    }
+
+    /** How many grants named the term before. */
+    int named() {
+        return named;
     }
 
     /** Once all faults are over, somebody has to run each key. */

@@ -147,6 +147,7 @@ final class SimNode {
             children.values().stream().filter(child -> child.runs).forEach(this::runs);
         } else if (action instanceof Action.Grant grant) {
             String key = keys.get((int) grant.claim() - 1);
+            grant.previous().ifPresent(previous -> world.judge().follows(key, grant.token(), previous));
             Child child = new Child(grant.hold(), key, grant.run(), grant.token());
             children.put(grant.hold(), child);
             world.at(world.now() + world.startDelay(), () -> awake(() -> begin(child)));

@@ -129,6 +129,7 @@ final class SimTables {
 
     private Reply find(long now, Request.Find find) {
         Map<String, Long> free = new TreeMap<>();
+        Map<String, String> holders = new TreeMap<>();
         for (String key : find.keys().keySet()) {
             if (!state.keys.containsKey(key)) {
                 put(now, key, new KeyRow(NOBODY, 0));
@@ -136,9 +137,11 @@ final class SimTables {
             KeyRow row = state.keys.get(key);
             if (!state.nodes.containsKey(row.holder) || !rules.takesOnlyFreeKeys()) {
                 free.put(key, row.token);
+            } else {
+                holders.put(key, row.holder);
             }
         }
-        return new Reply.Keys(free);
+        return new Reply.Keys(free, holders);
     }
 
     private Reply take(long now, Request.Take take, Set<String> runsAtItsBegin) {

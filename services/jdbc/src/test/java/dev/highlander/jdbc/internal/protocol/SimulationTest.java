@@ -23,14 +23,18 @@ final class SimulationTest {
     /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */
     private static void run(long first, int count) {
         int terms = 0;
+        int named = 0;
         for (long seed = first; seed < first + count; seed++) {
             SimJudge judge = new SimWorld(seed, new Mistakes(), TableRules::new).run(60);
             assertThat(judge.violation()).as("seed %s", seed).isEmpty();
             assertThat(judge.idle())
                     .as("keys that nobody runs in the end, seed %s", seed)
                     .isEmpty();
+            assertThat(judge.wrongPrevious()).as("seed %s", seed).isEmpty();
             terms += judge.starts();
+            named += judge.named();
         }
         assertThat(terms).as("terms in all worlds").isGreaterThan(2 * count);
+        assertThat(named).as("terms that know the one before").isGreaterThan(terms / 4);
     }
 }

@@ -1,0 +1,10 @@
+package dev.highlander.jdbc.internal.sql;
+
+/**
+ * Where a node has found its tables. A second connection names that place in each statement, because a pool may hand out a
+ * connection on which the application has selected another schema.
+ *
+ * @param prefix the quoted schema and a dot; empty if the server does not tell
+ * @param incarnation the incarnation of the server, as the node has last read it
+ */
+public record TablePlace(Dialect dialect, String prefix, String incarnation) {}

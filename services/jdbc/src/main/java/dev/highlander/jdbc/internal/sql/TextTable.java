@@ -1,0 +1,109 @@
+package dev.highlander.jdbc.internal.sql;
+
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The texts of one namespace in a table, by their ids. Each write is one statement, so no transaction stays open. */
+final class TextTable {
+    /** Oracle takes 1000 values in a list. */
+    private static final int BATCH = 1000;
+
+    /** Returns a row if Postgres hides all rows from this user without an error, because no policy lets it read any. */
+    private static final String HIDDEN = "select 1 from pg_type t"
+            + " where t.oid = pg_typeof((select n from TABLE n where false))"
+            + " and row_security_active(t.typrelid) and not exists (select 1 from pg_policy p, unnest(p.polroles) r"
+            + " where p.polrelid = t.typrelid and p.polpermissive and p.polcmd in ('r', '*')"
+            + " and case when r = 0 then true else pg_has_role(r, 'usage') end)";
+
+    private final Statements statements;
+    private final String table;
+    private final String idColumn;
+    private final String namespace;
+    private final String select;
+    private final String update;
+    private final String delete;
+
+    TextTable(Statements statements, String table, String idColumn, String namespace) {
+        this.statements = statements;
+        this.table = table;
+        this.idColumn = idColumn;
+        this.namespace = namespace;
+        this.select = "select " + idColumn + ", text_kept from " + table + " where namespace_id = ?";
+        this.update = "update " + table + " set text_kept = ? where namespace_id = ? and " + idColumn + " = ?";
+        this.delete = "delete from " + table + " where namespace_id = ? and " + idColumn + " = ?";
+    }
+
+    Map<String, String> all() throws SQLException {
+        return statements.queryMap(Sql.of(select, namespace), row -> row.getString(2));
+    }
+
+    Map<String, String> read(Collection<String> ids) throws SQLException {
+        List<String> all = List.copyOf(ids);
+        Map<String, String> texts = new TreeMap<>();
+        for (int from = 0; from < all.size(); from += BATCH) {
+            List<String> values = new ArrayList<>(all.subList(from, Math.min(all.size(), from + BATCH)));
+            String among =
+                    " and " + idColumn + " in (" + String.join(", ", Collections.nCopies(values.size(), "?")) + ")";
+            values.add(0, namespace);
+            texts.putAll(statements.queryMap(new Sql(select + among, values), row -> row.getString(2)));
+        }
+        return texts;
+    }
+
+    boolean isHidden() throws SQLException {
+        return statements.dialect() == Dialect.POSTGRES
+                && !statements
+                        .query(Sql.of(HIDDEN.replace("TABLE", table)), row -> true)
+                        .isEmpty();
+    }
+
+    /** Changes no row, and fails if this user may not write. */
+    void probeWrites() throws SQLException {
+        String columns = "namespace_id, " + idColumn + ", text_kept";
+        statements.update(Sql.of(
+                "insert into " + table + " (" + columns + ") select " + columns + " from " + table + " where 1 = 0"));
+        statements.update(Sql.of(update, "-", namespace, "-"));
+        statements.update(Sql.of(delete, namespace, "-"));
+    }
+
+    /** Writes a text, whatever it was. An empty text removes it. */
+    void keep(String id, String text) throws SQLException {
+        if (text.isEmpty()) {
+            statements.update(Sql.of(delete, namespace, id));
+        } else if (statements.update(Sql.of(update, text, namespace, id)) == 0) {
+            insert(id, text); // of two nodes that insert at the same moment, the first wins
+        }
+    }
+
+    /** Writes a text if it is {@code expected}, and returns whether it was. An empty text stands for no row. */
+    boolean replace(String id, String expected, String text) throws SQLException {
+        String ifExpected = " and " + statements.dialect().isExactly("text_kept");
+        if (text.equals(expected)) { // MySQL may not count a row that stays the same
+            return read(List.of(id)).getOrDefault(id, "").equals(expected);
+        }
+        if (text.isEmpty()) {
+            return statements.update(Sql.of(delete + ifExpected, namespace, id, expected)) > 0;
+        }
+        return (expected.isEmpty() && insert(id, text))
+                || statements.update(Sql.of(update + ifExpected, text, namespace, id, expected)) > 0;
+    }
+
+    /** Returns false if the row exists. */
+    private boolean insert(String id, String text) throws SQLException {
+        String insert = "insert into " + table + " (namespace_id, " + idColumn + ", text_kept) values (?, ?, ?)";
+        try {
+            return statements.update(Sql.of(insert, namespace, id, text)) > 0;
+        } catch (SQLException e) {
+            if (Errors.isDuplicate(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}
