@@ -78,7 +78,7 @@ import org.junit.jupiter.api.parallel.ResourceLockTarget;
  * test of an {@link #outage} then runs alone.
  */
 @ResourceLock(value = LocksContract.AUTHORITY, mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
-public abstract class LocksContract {
+public abstract class LocksContract extends JobsContract {
     /** The resource that a test of an outage locks against all other tests. */
     static final String AUTHORITY = "dev.highlander.testkit.authority";
 
@@ -168,7 +168,7 @@ public abstract class LocksContract {
         Key key = key("shared");
         Locks here = open("here");
         Locks alsoHere = open("also-here");
-        Locks elsewhere = opened(open("elsewhere", new Namespace("other-" + run)));
+        Locks elsewhere = openInAnotherNamespace("elsewhere");
         Recorder holder = claim(here, key);
         holder.awaitStartable();
 
@@ -244,7 +244,7 @@ public abstract class LocksContract {
         int digits = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         List<Key> keys = List.of(Key.number(digits), Key.pair(digits, 7));
         Locks here = open("here");
-        Locks elsewhere = opened(open("elsewhere", new Namespace("other-" + run)));
+        Locks elsewhere = openInAnotherNamespace("elsewhere");
         List<Recorder> holders = keys.stream().map(key -> claim(here, key)).toList();
         for (Recorder holder : holders) {
             holder.awaitStartable();
@@ -558,7 +558,7 @@ public abstract class LocksContract {
     void the_directory_lists_a_held_key_in_its_namespace_and_in_no_other() throws Exception {
         Locks b = open("b");
         Assumptions.assumeTrue(b.keyDirectory().isPresent(), "this service has no directory");
-        Locks elsewhere = opened(open("elsewhere", new Namespace("other-" + run)));
+        Locks elsewhere = openInAnotherNamespace("elsewhere");
         Key key = key("listed");
         Hold hold = claim(open("a"), key).awaitStartable();
         oneRoundOf(b, elsewhere);
@@ -599,7 +599,7 @@ public abstract class LocksContract {
         Locks a = open("a");
         Assumptions.assumeTrue(a.messages().isPresent(), "this service has no messages");
         Locks b = open("b");
-        Locks elsewhere = opened(open("elsewhere", new Namespace("other-" + run)));
+        Locks elsewhere = openInAnotherNamespace("elsewhere");
         List<Locks> all = List.of(a, b, elsewhere);
         List<BlockingQueue<String>> heard = new ArrayList<>();
         for (Locks each : all) {
@@ -828,7 +828,7 @@ public abstract class LocksContract {
     void a_load_finds_the_notes_that_any_node_of_the_namespace_has_written_and_no_other() throws Exception {
         Notes writer = notes(open("writer"));
         Notes reader = notes(open("reader"));
-        Notes elsewhere = notes(opened(open("elsewhere", new Namespace("other-" + run))));
+        Notes elsewhere = notes(openInAnotherNamespace("elsewhere"));
         String id = UUID.randomUUID().toString();
         String longest = "it's \\ ? %".repeat(Messages.MAX_LENGTH).substring(0, Messages.MAX_LENGTH);
 
@@ -1210,8 +1210,14 @@ public abstract class LocksContract {
         }
     }
 
-    private Locks open(String node) throws Exception {
+    @Override
+    final Locks open(String node) throws Exception {
         return opened(open(node, ours));
+    }
+
+    @Override
+    final Locks openInAnotherNamespace(String node) throws Exception {
+        return opened(open(node, new Namespace("other-" + run)));
     }
 
     private Locks opened(Locks locks) {
@@ -1220,11 +1226,13 @@ public abstract class LocksContract {
     }
 
     /** Returns a key that no other test uses, and no other run of this test. */
-    private Key key(String text) {
+    @Override
+    final Key key(String text) {
         return Key.of(text + "-" + run);
     }
 
-    private Recorder claim(Locks locks, Key key) {
+    @Override
+    final Recorder claim(Locks locks, Key key) {
         Recorder recorder = Recorder.claim(locks, key, patience());
         claims.add(recorder);
         return recorder;
@@ -1253,7 +1261,8 @@ public abstract class LocksContract {
         return stage.toCompletableFuture().get(patience().toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void awaitReady(Locks locks) throws InterruptedException {
+    @Override
+    final void awaitReady(Locks locks) throws InterruptedException {
         BlockingQueue<Condition> heard = new LinkedBlockingQueue<>();
         Subscription subscription = locks.listen(heard::add);
         if (locks.condition().phase() != Condition.Phase.READY) {

@@ -1,0 +1,187 @@
+package dev.highlander.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Messages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+/** The part of {@link LocksContract} that jobs rely on: their records, and the previous token of a hold. */
+abstract class JobsContract {
+    private final String id = newId();
+
+    abstract Locks open(String node) throws Exception;
+
+    abstract Locks openInAnotherNamespace(String node) throws Exception;
+
+    abstract Key key(String text);
+
+    abstract Recorder claim(Locks locks, Key key);
+
+    abstract void awaitReady(Locks locks) throws InterruptedException;
+
+    @Test
+    void a_job_record_is_written_only_if_it_is_exactly_the_expected_one() throws Exception {
+        JobRecords a = records(open("a"));
+        JobRecords b = records(open("b"));
+
+        assertThat(a.replace(id, "something", "first")).isFalse();
+        assertThat(a.replace(id, "", "first")).isTrue();
+        for (String other : List.of("", "FIRST", "first ", "firs")) {
+            assertThat(b.replace(id, other, "wrong")).as("expects '%s'", other).isFalse();
+            assertThat(b.replace(id, other, other)).as("keeps '%s'", other).isFalse();
+        }
+        assertThat(b.replace(id, "first", "first")).isTrue();
+        assertThat(b.replace(id, "first", "second")).isTrue();
+        assertThat(a.readAll()).isEqualTo(Map.of(id, "second"));
+
+        assertThat(a.replace(id, "first", "")).isFalse();
+        assertThat(a.replace(id, "second", "")).isTrue();
+        assertThat(b.readAll()).isEmpty();
+    }
+
+    @Test
+    void a_job_record_outlasts_its_writer_unchanged_and_stays_in_its_namespace() throws Exception {
+        StringBuilder all = new StringBuilder();
+        while (all.length() < Messages.MAX_LENGTH - 1) {
+            all.append((char) (' ' + all.length() % 95));
+        }
+        String longest = all + " ";
+        Locks writer = open("a");
+        JobRecords written = records(writer);
+        assertThat(written.replace(id, "", longest)).isTrue();
+        writer.close();
+
+        JobRecords later = records(open("b"));
+        JobRecords elsewhere = records(openInAnotherNamespace("c"));
+
+        assertThat(elsewhere.readAll()).isEmpty();
+        assertThat(elsewhere.replace(id, "", "another")).isTrue();
+        assertThat(later.read(List.of(id))).isEqualTo(Map.of(id, longest));
+        assertThat(later.replace(id, longest, "short")).isTrue();
+        assertThatThrownBy(() -> written.replace(id, "short", "too late")).isInstanceOf(RuntimeException.class);
+    }
+
+    @Test
+    void a_read_returns_the_named_job_records_that_exist() throws Exception {
+        JobRecords records = records(open("a"));
+        List<String> many = Stream.generate(JobsContract::newId).limit(2_500).toList();
+        for (String each : List.of(id, many.get(0), many.get(2_499))) {
+            assertThat(records.replace(each, "", "of " + each)).isTrue();
+        }
+
+        assertThat(records.read(List.of())).isEmpty();
+        assertThat(records.read(many))
+                .isEqualTo(Map.of(many.get(0), "of " + many.get(0), many.get(2_499), "of " + many.get(2_499)));
+    }
+
+    @Test
+    void of_several_writers_that_expect_one_job_record_one_succeeds() throws Exception {
+        JobRecords a = records(open("a"));
+        JobRecords b = records(open("b"));
+        ExecutorService threads = Executors.newFixedThreadPool(4);
+        try {
+            for (int round = 0; round < 10; round++) {
+                String expected = a.read(List.of(id)).getOrDefault(id, "");
+                List<Callable<List<String>>> writes = new ArrayList<>();
+                for (JobRecords writer : List.of(a, b, a, b)) {
+                    String text = round + " by " + writes.size();
+                    writes.add(() -> writer.replace(id, expected, text) ? List.of(text) : List.of());
+                }
+                List<String> written = new ArrayList<>();
+                for (Future<List<String>> write : threads.invokeAll(writes)) {
+                    written.addAll(write.get());
+                }
+
+                assertThat(written).containsExactly(b.read(List.of(id)).getOrDefault(id, ""));
+            }
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    @Test
+    void a_job_record_that_could_not_be_read_back_is_refused() throws Exception {
+        JobRecords records = records(open("a"));
+
+        for (String text : List.of("x".repeat(Messages.MAX_LENGTH + 1), "two\nlines", "caf\u00e9")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> records.replace(id, "", text));
+        }
+        assertThatIllegalArgumentException().isThrownBy(() -> records.replace("report", "", "text"));
+        assertThat(records.readAll()).isEmpty();
+    }
+
+    @Test
+    void a_service_without_job_records_says_why_and_pretends_nothing() throws Exception {
+        Locks locks = open("a");
+        awaitReady(locks);
+        JobRecords records = locks.jobRecords();
+        Assumptions.assumeTrue(records.absence().isPresent(), "this service stores records of jobs");
+
+        assertThat(records.absence().orElseThrow().remedy()).isNotBlank();
+        assertThatThrownBy(() -> records.replace(id, "", "text")).isInstanceOf(LocksUnavailableException.class);
+    }
+
+    @Test
+    void a_previous_token_is_that_of_the_term_just_before() throws Exception {
+        Locks a = open("a");
+        Locks b = open("b");
+        Key key = key("caf\u00e9");
+        Key lookAlike = key("cafe\u0301");
+        List<Locks> nodes = List.of(a, a, b, a, b, a);
+        List<Key> keys = List.of(key, key, key, lookAlike, key, lookAlike);
+        Recorder present = claim(a, key);
+        Hold before = present.awaitStartable();
+        List<Hold> terms = new ArrayList<>(List.of(before));
+        boolean isEverKnown = false;
+
+        for (int i = 1; i < nodes.size(); i++) {
+            Recorder next = claim(nodes.get(i), keys.get(i));
+            present.end();
+            Hold hold = next.awaitStartable();
+            OptionalLong previous = hold.previousToken();
+            if (previous.isPresent()) {
+                // A greater token belongs to a term that was granted, but never started.
+                assertThat(previous.getAsLong()).as("term %s", i).isBetween(before.token(), hold.token() - 1);
+                isEverKnown |= previous.getAsLong() == before.token();
+            }
+            present = next;
+            before = hold;
+            terms.add(hold);
+        }
+
+        Assumptions.assumeTrue(
+                terms.stream().anyMatch(hold -> hold.previousToken().isPresent()),
+                "this service knows no previous tokens");
+        assertThat(isEverKnown).as("some hold names the term just before").isTrue();
+    }
+
+    /** Skips the test unless the service stores records of jobs. */
+    private JobRecords records(Locks locks) throws InterruptedException {
+        awaitReady(locks);
+        JobRecords records = locks.jobRecords();
+        records.absence().ifPresent(why -> Assumptions.abort("this service stores no records of jobs: " + why));
+        return records;
+    }
+
+    private static String newId() {
+        return UUID.randomUUID().toString();
+    }
+}
