@@ -34,6 +34,7 @@ final class HeldTerm implements Term {
     private volatile boolean over;
     private volatile boolean killed;
     private volatile @Nullable URI address;
+    private volatile @Nullable String ending;
     private volatile Runnable whenPublished = () -> {};
     private volatile long progressedAt = Long.MIN_VALUE;
 
@@ -59,6 +60,14 @@ final class HeldTerm implements Term {
     /** {@code code} is run whenever the child has published an address. */
     void whenPublished(Runnable code) {
         whenPublished = code;
+    }
+
+    void nameEnding(String words) {
+        ending = words;
+    }
+
+    Optional<String> ending() {
+        return Optional.ofNullable(ending);
     }
 
     Optional<URI> address() {

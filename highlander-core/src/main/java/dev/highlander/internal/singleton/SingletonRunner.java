@@ -432,7 +432,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
             halt(halting.reprieve());
         } else if (action instanceof Action.Release release) {
             endTerm(); // code that still has the term must not trust it
-            tenure.release(release.why().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+            tenure.release(ending(release.why()));
         } else if (action instanceof Action.Changed changed) {
             changed(changed);
         } else if (action instanceof Action.Over over) {
@@ -451,6 +451,20 @@ public final class SingletonRunner implements Child, LocalSingleton {
         if (present != null) {
             executor.execute(() -> task.accept(present));
         }
+    }
+
+    /** Gives the words with which a ledger records the end of {@code term}, in place of the reason's name. */
+    public static void nameEnding(Term term, String words) {
+        if (term instanceof HeldTerm held) {
+            held.nameEnding(words);
+        }
+    }
+
+    private String ending(Reason why) {
+        ChildUnderTerm present = child;
+        Optional<String> named =
+                present == null ? Optional.empty() : present.term().ending();
+        return named.orElse(why.name().toLowerCase(Locale.ROOT).replace('_', ' '));
     }
 
     private void endTerm() {
