@@ -71,14 +71,14 @@ import picocli.CommandLine.Parameters;
             "70:a bug in highlander",
             "71:the system refused a resource that highlander needs, such as a guard for the command or"
                     + " the port of --http",
-            "75:with --if-free: another node holds the key, or the key is paused or this node drained",
+            "75:with --if-free or --once-per: another node holds the key, or the key is paused or this node drained",
             "78:the lock service refused this node when it first connected, and retrying won't help",
-            "124:the command was not ready within --ready-timeout",
+            "124:the command was not ready within --ready-timeout, or has reached --time-limit",
             "126:the command is not executable",
             "127:the command is not found",
         },
         footer = {
-            "  highlander run --key backup --ledger --once-per 12h -- ./backup.sh    (by cron, on all machines)",
+            "  highlander run --key backup --once-per 1h --time-limit 4h --quiet -- ./backup.sh    (by cron)",
             "  highlander run --key mail-relay --postgres postgres://user@db.example/app -- ./relay.sh",
             "  highlander run --key mail-relay --lease 3s --grace 1s -- ./relay.sh --verbose",
             "  highlander run --key web --restart always --ready-when port:8080 -- ./web.sh",
@@ -111,6 +111,13 @@ final class RunCommand extends PlaceCommand {
     @Mixin
     private final JobOptions job = new JobOptions();
 
+    @Option(
+            names = "--quiet",
+            order = 89,
+            description = "Write only warnings and failures, so that cron sends no mail after a success or a skip. The"
+                    + " command's own output stays.")
+    private boolean quiet;
+
     @Mixin
     private final HttpOptions http = new HttpOptions();
 
@@ -132,10 +139,13 @@ final class RunCommand extends PlaceCommand {
         }
         Key wanted = key;
         where.refuseLedger(how);
-        job.check(how.keepsLedger(), child);
+        if (job.oncePer().isPresent()) {
+            how.needJobRecords();
+        }
         ListenAddress listen = guard.listen(where);
         Guards guards = guard.guards(wanted, listen, environment);
         Place place = where.place(environment, how, listen == null ? null : guards::announcement);
+        job.check(child, place.isPeerToPeer());
         Lease lease = place.lease(how);
         Node node = how.node();
         Launch launch = child.launch(words, environment);
@@ -143,7 +153,8 @@ final class RunCommand extends PlaceCommand {
                 err,
                 Terminal.isStandardError(environment),
                 logging.format(),
-                Map.of("key", wanted.toString(), "node", node.name()));
+                Map.of("key", wanted.toString(), "node", node.name()),
+                quiet);
         StatusServer server = http.open(narrator);
         // The locks open first, so that they connect while the guard tries its tools.
         Locks locks = place.open(node, lease);
@@ -166,11 +177,12 @@ final class RunCommand extends PlaceCommand {
                 narrator);
         SignalForwarder.install(command::running, environment);
         Optional<RunRecorder> recorder = job.recorder(
+                locks,
                 how.keepsLedger() ? place.ledger().flatMap(Ledger::runs) : Optional.empty(),
                 launch.program(),
                 narrator);
         Optional<ChangeHook> hook = child.hook(launch, narrator);
-        TermStart ready = child.untilReady(command, launch);
+        TermStart ready = child.untilReady(job.limited(command, child, launch.program(), narrator), launch);
         TermStart start = hook.map(one -> one.around(ready)).orElse(ready);
         Run run = new Run(
                 locks,

@@ -56,6 +56,8 @@ class SettingsTest {
             Map.entry("if-free", List.of("false", "true", "false")),
             Map.entry("on-change", List.of("null", "a", "b")),
             Map.entry("once-per", List.of("null", "12h", "1h")),
+            Map.entry("time-limit", List.of("PT0S", "4h", "1h")),
+            Map.entry("quiet", List.of("false", "true", "false")),
             Map.entry("insecure", List.of("false", "true", "false")),
             Map.entry("namespace", List.of("Namespace[name=default]", "a", "b")),
             Map.entry("allow-visible-password", List.of("false", "true", "false")),

@@ -77,7 +77,7 @@ class TypedValuesTest {
             HIGHLANDER_VERBOSE  | 3   | status                      | "3"
             HIGHLANDER_LIMIT    | 0   | history                     | --limit is set by HIGHLANDER_LIMIT.
             HIGHLANDER_JSON     | true | where k --only-address     | --json is set by HIGHLANDER_JSON.
-            HIGHLANDER_ONCE_PER | 1h  | run --local --key k true    | --once-per is set by HIGHLANDER_ONCE_PER.
+            HIGHLANDER_ONCE_PER | 1h  | run --local --key k --restart always true | --once-per is set by HIGHLANDER_ONCE_PER.
             HIGHLANDER_CONFIG   | /no/such | status                 | or give HIGHLANDER_CONFIG another file.
             """)
     void a_refusal_names_the_variable_and_its_value(String variable, String value, String line, String expected) {

@@ -16,12 +16,12 @@ public final class ExitStatus {
     public static final int INTERNAL = 70;
     /** The system refused a resource that highlander needs, such as a guard; EX_OSERR of sysexits.h. */
     public static final int SYSTEM = 71;
-    /** {@code --if-free}: another node holds the key, or a standstill forbids it; EX_TEMPFAIL of sysexits.h. */
+    /** A job gave up: another node holds the key, or a standstill forbids it; EX_TEMPFAIL of sysexits.h. */
     public static final int HELD_ELSEWHERE = 75;
     /** The lock service refuses this node until somebody changes something; EX_CONFIG of sysexits.h. */
     public static final int REFUSED = 78;
-    /** The command was not ready in time. {@code timeout(1)} uses the same status. */
-    public static final int NOT_READY = 124;
+    /** The command was not ready in time, or has reached its time limit. {@code timeout(1)} uses the same status. */
+    public static final int TIMED_OUT = 124;
     /** The command can't be executed. Shells use the same status. */
     public static final int NOT_EXECUTABLE = 126;
     /** The command is not found. Shells use the same status. */

@@ -51,6 +51,7 @@ public final class OptionNames {
             "only-address",
             "peers",
             "postgres",
+            "quiet",
             "quorum",
             "ready-timeout",
             "ready-when",
@@ -61,6 +62,7 @@ public final class OptionNames {
             "stop-within",
             "stored-requests-only",
             "takeover-within",
+            "time-limit",
             "to",
             "verbose",
             "watch");

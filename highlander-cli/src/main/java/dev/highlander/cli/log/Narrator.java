@@ -20,6 +20,7 @@ public final class Narrator implements AutoCloseable {
 
     private final PrintStream err;
     private final boolean terminal;
+    private final boolean quiet;
     private final LogFormat format;
     private final Map<String, ?> always;
     /** Names the key, because several runs may write to one log. */
@@ -33,7 +34,13 @@ public final class Narrator implements AutoCloseable {
 
     /** Every JSON line carries the fields of {@code always}. */
     public Narrator(PrintStream err, boolean terminal, LogFormat format, Map<String, ?> always) {
+        this(err, terminal, format, always, false);
+    }
+
+    /** A {@code quiet} narrator leaves out {@linkplain #mention routine messages} and countdowns. */
+    public Narrator(PrintStream err, boolean terminal, LogFormat format, Map<String, ?> always, boolean quiet) {
         this.err = err;
+        this.quiet = quiet;
         this.terminal = terminal && format == LogFormat.TEXT;
         this.format = format;
         this.always = always;
@@ -49,6 +56,17 @@ public final class Narrator implements AutoCloseable {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
         thread.setRemoveOnCancelPolicy(true);
+    }
+
+    /** Reports something that happens on a healthy day too. Warnings and failures need {@link #say}. */
+    public void mention(String text) {
+        mention(text, Map.of());
+    }
+
+    public void mention(String text, Map<String, ?> details) {
+        if (!quiet) {
+            say(text, details);
+        }
     }
 
     public void say(String text) {
@@ -82,6 +100,9 @@ public final class Narrator implements AutoCloseable {
      * shown.
      */
     public void countDown(Countdown countdown, Duration first) {
+        if (quiet) {
+            return;
+        }
         thread.execute(() -> {
             stopTicking();
             ticks = terminal

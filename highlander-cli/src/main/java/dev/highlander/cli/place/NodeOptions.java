@@ -83,6 +83,11 @@ public final class NodeOptions {
         return jobRecords;
     }
 
+    /** Implies {@code --job-records}. */
+    public void needJobRecords() {
+        jobRecords = true;
+    }
+
     public boolean keepsLedger() {
         return ledger.kept();
     }

@@ -103,7 +103,7 @@ public final class Place {
         if (service.isPeerToPeer()) {
             narrator.after(BRIEF, () -> {
                 if (opened.condition().equals(Condition.connecting())) {
-                    narrator.say("looking for other nodes of the cluster, for some seconds");
+                    narrator.mention("looking for other nodes of the cluster, for some seconds");
                 }
             });
         }

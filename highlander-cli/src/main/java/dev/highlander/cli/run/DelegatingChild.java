@@ -3,8 +3,11 @@ package dev.highlander.cli.run;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildInfo;
 import dev.highlander.supervisor.StopReason;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /** Base class for wrappers that change when a command counts as started or as ended. All other calls go to the command. */
 abstract class DelegatingChild implements Child {
@@ -12,6 +15,20 @@ abstract class DelegatingChild implements Child {
 
     DelegatingChild(Child command) {
         this.command = command;
+    }
+
+    /** Stops the command on the wrapper's own account, and kills it after the grace. */
+    final void stopWithin(Duration grace) {
+        command.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+        ifRunningAfter(grace, () -> command.kill(StopReason.SHUTDOWN));
+    }
+
+    final void ifRunningAfter(Duration time, Runnable work) {
+        CompletableFuture.delayedExecutor(time.toNanos(), TimeUnit.NANOSECONDS).execute(() -> {
+            if (!command.ended().toCompletableFuture().isDone()) {
+                work.run();
+            }
+        });
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class HttpOptions {
         }
         try {
             StatusServer server = StatusServer.open(wanted);
-            narrator.say("answering at " + server.address());
+            narrator.mention("answering at " + server.address());
             return server;
         } catch (IOException e) {
             throw new FailedException(

@@ -10,6 +10,7 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.time.Time;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,7 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Implements {@code --if-free}: finds out whether another node holds the key, or a standstill forbids the run. */
+/**
+ * Ends the wait of a job with {@code --if-free} or {@code --once-per}: finds out whether a standstill forbids the run, or another
+ * node still holds the key after the longest wait.
+ */
 final class IfFree {
     private enum Found {
         NOTHING,
@@ -53,11 +57,12 @@ final class IfFree {
         };
     }
 
-    void watch(Locks locks, Key key, Singleton run) {
-        Time.system().fork("highlander-if-free", () -> look(locks, key, run));
+    void watch(Locks locks, Key key, Singleton run, Duration longestWait) {
+        Time.system().fork("highlander-if-free", () -> look(locks, key, run, longestWait));
     }
 
-    private void look(Locks locks, Key key, Singleton run) {
+    private void look(Locks locks, Key key, Singleton run, Duration longestWait) {
+        long startNanos = System.nanoTime();
         int sameName = 0;
         try {
             while (!run.closed().toCompletableFuture().isDone()) {
@@ -67,7 +72,9 @@ final class IfFree {
                     if (standstill.isPresent() && giveUp(run, standstill.get().toString())) {
                         return; // a paused key has no holder
                     }
-                    Holder holder = holder(locks, key).orElse(null);
+                    boolean isPatient =
+                            Duration.ofNanos(System.nanoTime() - startNanos).compareTo(longestWait) < 0;
+                    Holder holder = isPatient ? null : holder(locks, key).orElse(null);
                     boolean same =
                             holder != null && holder.node().equals(locks.node().name());
                     sameName = same ? sameName + 1 : 0;

@@ -1,15 +1,27 @@
 package dev.highlander.cli.run;
 
+import dev.highlander.TermStart;
+import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.lock.Locks;
 import dev.highlander.postgres.PostgresRuns;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of commands that end, such as those of cron. */
 public final class JobOptions {
+    /** Records may be unavailable for a moment, even if {@code --once-per} is very short. */
+    private static final Duration LEAST_PATIENCE = Duration.ofSeconds(30);
+
+    /** A takeover and its settle fit into this many leases. */
+    private static final int TAKEOVER_LEASES = 3;
+
+    private final Instant started = Instant.now();
+
     @Option(
             names = "--if-free",
             order = 24,
@@ -22,20 +34,27 @@ public final class JobOptions {
             names = "--once-per",
             paramLabel = "TIME",
             order = 25,
-            description = "With --ledger: end with status 0 without running the command if a run that began within this"
-                    + " time has succeeded on any node. The server's clock counts.")
+            description = "End with status 0 without running the command if a run has succeeded on any node, and was"
+                    + " started within this time before this one. The time may equal the period of the cron line. End"
+                    + " with status 75 if the key is paused or this node drained, or after waiting for twice this"
+                    + " time, --time-limit and three leases. Implies --job-records. Not in a peer cluster.")
     private @Nullable Duration oncePer;
 
-    /**
-     * Refuses options that contradict {@code --once-per}.
-     *
-     * @param ledgerKept whether this node keeps the ledger, beside which runs are recorded
-     */
-    public void check(boolean ledgerKept, ChildOptions child) {
-        if (oncePer != null && !ledgerKept) {
+    @Option(
+            names = "--time-limit",
+            paramLabel = "TIME",
+            order = 25,
+            converter = Converters.OfLimit.class,
+            description = "Stop the command when it has run for this time: TERM, then KILL after the grace. It has then"
+                    + " failed, with status 124. Default: 0, which means no limit.")
+    private Duration timeLimit = Duration.ZERO;
+
+    /** Refuses options that contradict {@code --once-per}. */
+    public void check(ChildOptions child, boolean isPeerToPeer) {
+        if (oncePer != null && isPeerToPeer) {
             throw FailedException.usage(
-                    "--once-per needs the record of earlier runs, which the database keeps only with --ledger."
-                            + " Give --ledger on all nodes.");
+                    "--once-per needs the record of earlier runs, and a peer cluster forgets it when"
+                            + " its nodes end. Keep the key in a database, or give --if-free instead.");
         }
         if (oncePer != null && child.restarts()) {
             throw FailedException.usage(
@@ -43,12 +62,60 @@ public final class JobOptions {
         }
     }
 
+    /** Whether the command is a job. Otherwise it may be a daemon, which has no record. */
+    boolean isGiven() {
+        return ifFree || oncePer != null || !timeLimit.isZero();
+    }
+
     boolean ifFree() {
         return ifFree;
     }
 
-    /** The recorder of the runs; empty where there is no table for them. */
-    public Optional<RunRecorder> recorder(Optional<PostgresRuns> runs, String program, Narrator narrator) {
-        return runs.map(kept -> new RunRecorder(kept, oncePer, program, narrator));
+    public Optional<Duration> oncePer() {
+        return Optional.ofNullable(oncePer);
+    }
+
+    /** The time at which a run that begins now was asked for. */
+    Instant tick() {
+        return oncePer == null ? Instant.now() : started;
+    }
+
+    /**
+     * How long to wait for another holder; empty for ever. With {@code --once-per} the wait must end, because cron starts another
+     * process at each tick. It outlasts a run that is slower than that time, so that this node can try if the run fails.
+     */
+    Optional<Duration> longestWait(Locks locks) {
+        if (ifFree) {
+            return Optional.of(Duration.ZERO);
+        }
+        return oncePer()
+                .map(window -> window.multipliedBy(2)
+                        .plus(timeLimit)
+                        .plus(locks.guarantee()
+                                .lease()
+                                .map(lease -> lease.length().multipliedBy(TAKEOVER_LEASES))
+                                .orElse(Duration.ZERO)));
+    }
+
+    /** Wraps {@code start} so that the command is stopped at its time limit. */
+    public TermStart limited(TermStart start, ChildOptions child, String program, Narrator narrator) {
+        if (timeLimit.isZero()) {
+            return start;
+        }
+        return term -> new TimedChild(start.start(term), program, timeLimit, child.grace(), narrator::say);
+    }
+
+    /** The recorder of the runs; empty for a daemon without a ledger. */
+    public Optional<RunRecorder> recorder(Locks locks, Optional<PostgresRuns> runs, String program, Narrator narrator) {
+        PostgresRuns ledger = runs.orElse(null);
+        if (ledger == null && !isGiven()) {
+            return Optional.empty();
+        }
+        EarlierRuns earlier = null;
+        if (oncePer != null) {
+            Duration patience = oncePer.compareTo(LEAST_PATIENCE) > 0 ? oncePer : LEAST_PATIENCE;
+            earlier = new EarlierRuns(locks.jobRecords(), ledger, oncePer, started, patience, program, narrator);
+        }
+        return Optional.of(new RunRecorder(locks, ledger, this, earlier, program, narrator));
     }
 }

@@ -8,8 +8,6 @@ import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A command that counts as started when it is ready. If it is not ready in time, it gets an orderly stop and counts as failed.
@@ -52,17 +50,13 @@ final class ReadyChild extends DelegatingChild {
         });
         readiness.await(name, ready);
         if (!limit.isZero()) {
-            after(limit).execute(this::giveUp);
+            ifRunningAfter(limit, this::giveUp);
         }
-    }
-
-    private static Executor after(Duration time) {
-        return CompletableFuture.delayedExecutor(time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private Exit outcome(Exit exit) {
         ready.complete(false);
-        return late ? Exit.failed(new NotReadyException(message())).withStatus(ExitStatus.NOT_READY) : exit;
+        return late ? Exit.failed(new NotReadyException(message())).withStatus(ExitStatus.TIMED_OUT) : exit;
     }
 
     private String message() {
@@ -72,12 +66,7 @@ final class ReadyChild extends DelegatingChild {
     private void giveUp() {
         if (ready.complete(false)) {
             late = true;
-            command.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
-            after(grace).execute(() -> {
-                if (!command.ended().toCompletableFuture().isDone()) {
-                    command.kill(StopReason.SHUTDOWN);
-                }
-            });
+            stopWithin(grace);
         }
     }
 

@@ -5,10 +5,12 @@ import dev.highlander.Singleton;
 import dev.highlander.TermStart;
 import dev.highlander.WhenStuck;
 import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.LogSetup;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.FirstConnection.GivenUp;
-import dev.highlander.cli.run.RunRecorder.AlreadyDoneException;
+import dev.highlander.cli.run.SkippedChild.AlreadyDoneException;
+import dev.highlander.cli.run.TimedChild.TimedOutException;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -134,8 +136,9 @@ public final class Run {
         CompletableFuture.anyOf(closed, decided).join();
         GivenUp givenUp = decided.getNow(Optional.empty()).orElse(null);
         if (givenUp == null) {
-            CompletableFuture<GivenUp> taken =
-                    ifFree.taken().thenApply(Run::taken).applyToEither(firstConnection.shutOut(), first -> first);
+            CompletableFuture<GivenUp> taken = ifFree.taken()
+                    .thenApply(why -> taken(why, started))
+                    .applyToEither(firstConnection.shutOut(), first -> first);
             CompletableFuture.anyOf(closed, taken).join();
             givenUp = taken.getNow(null);
         }
@@ -204,8 +207,8 @@ public final class Run {
             hear(locks.condition(), account, firstConnection);
         }
         firstConnection.begin();
-        if (options.job.ifFree()) {
-            ifFree.watch(locks, key, started);
+        if (options.job.isGiven()) {
+            options.job.longestWait(locks).ifPresent(time -> ifFree.watch(locks, key, started, time));
         }
         return started;
     }
@@ -223,8 +226,20 @@ public final class Run {
         }
     }
 
-    private static GivenUp taken(String why) {
-        return new GivenUp(ExitStatus.HELD_ELSEWHERE, why + "; ending, since --if-free does not wait");
+    /** Another holder is routine for {@code --if-free}. A standstill is not, because no node may run the job then. */
+    private GivenUp taken(String why, Singleton run) {
+        boolean standsStill = run.standstill().isPresent();
+        String text = why + "; ending, since "
+                + (options.job.ifFree()
+                        ? "--if-free does not wait"
+                        : standsStill
+                                ? "--once-per does not wait for the end of that"
+                                : "--once-per waits no longer. If its command hangs, stop it and give --time-limit");
+        if (options.job.ifFree() && !standsStill) {
+            narrator.mention(text);
+            return new GivenUp(ExitStatus.HELD_ELSEWHERE, "");
+        }
+        return new GivenUp(ExitStatus.HELD_ELSEWHERE, text);
     }
 
     private void onSignal() {
@@ -248,16 +263,21 @@ public final class Run {
     }
 
     private void end(Exit exit, long outputPatienceNanos) {
+        options.recorder.ifPresent(RunRecorder::close); // it writes through the locks
         locks.close();
         launch.drain(outputPatienceNanos);
-        options.recorder.ifPresent(RunRecorder::close);
         options.hook.ifPresent(ChangeHook::close);
-        if (exit.cause().orElse(null) instanceof ReadyChild.NotReadyException late) {
-            narrator.say(late.getMessage() + "; the key is released");
-        } else if (exit.cause().orElse(null) instanceof AlreadyDoneException done) {
-            narrator.say(String.valueOf(done.getMessage()));
+        Throwable cause = exit.cause().orElse(null);
+        if (cause instanceof ReadyChild.NotReadyException || cause instanceof TimedOutException) {
+            narrator.say(cause.getMessage() + "; the key is released");
+        } else if (cause instanceof AlreadyDoneException) {
+            narrator.mention(String.valueOf(cause.getMessage()));
+        } else if (cause instanceof FailedException) {
+            narrator.say(String.valueOf(cause.getMessage()));
         } else if (exit.kind() == Kind.NOT_STARTED) {
-            narrator.say(notStarted(launch.program(), exit.cause().orElse(null)));
+            narrator.say(notStarted(launch.program(), cause));
+        } else if (exit.kind() == Kind.COMPLETED) {
+            narrator.mention(ended(launch.program(), ExitStatus.OK));
         } else {
             exit.status().ifPresent(status -> narrator.say(ended(launch.program(), status)));
         }
@@ -279,8 +299,8 @@ public final class Run {
 
     /** The exit status for {@code exit}; empty if no command has run. */
     static OptionalInt status(Exit exit) {
-        if (exit.cause().orElse(null) instanceof AlreadyDoneException) {
-            return OptionalInt.of(ExitStatus.OK);
+        if (exit.cause().orElse(null) instanceof FailedException failed) {
+            return OptionalInt.of(failed.status());
         }
         return exit.kind() == Kind.NOT_STARTED ? OptionalInt.of(statusOfFailedStart(exit)) : exit.status();
     }

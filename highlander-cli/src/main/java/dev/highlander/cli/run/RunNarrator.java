@@ -37,6 +37,7 @@ final class RunNarrator implements SingletonListener {
 
     private State state = State.CLOSED;
     private boolean lost;
+    private boolean troubled;
     private @Nullable Problem problem;
     private @Nullable Future<?> asking;
     private @Nullable String standingBy;
@@ -77,8 +78,17 @@ final class RunNarrator implements SingletonListener {
                 default -> "";
             };
             if (!end.isEmpty()) {
-                narrator.say(end + ", and wanted again after a pause", details(transition));
+                boolean failed = transition.reason() != Reason.COMPLETED;
+                tell(failed, end + ", and wanted again after a pause", details(transition));
             }
+        }
+    }
+
+    private void tell(boolean isTrouble, String text, Map<String, ?> details) {
+        if (isTrouble) {
+            narrator.say(text, details);
+        } else {
+            narrator.mention(text, details);
         }
     }
 
@@ -108,15 +118,15 @@ final class RunNarrator implements SingletonListener {
         switch (next) {
             case STANDBY -> standBy(from, reason, details);
             case SETTLING -> settle();
-            case RUNNING -> narrator.say("running " + program + term, details);
+            case RUNNING -> narrator.mention("running " + program + term, details);
             case STOPPING -> {
                 lost = !why(reason).isEmpty();
-                narrator.say(why(reason) + "stopping " + program, details);
+                tell(lost, why(reason) + "stopping " + program, details);
             }
             case STUCK -> narrator.after(stuckPatience, () -> tellStuck(details));
             case STARTING -> {
                 if (awaitsReady) {
-                    narrator.say("starting " + program + term + "; waiting until it is ready", details);
+                    narrator.mention("starting " + program + term + "; waiting until it is ready", details);
                 }
             }
             case CLOSED -> {}
@@ -159,9 +169,9 @@ final class RunNarrator implements SingletonListener {
     private void standBy(State from, Reason reason, Map<String, ?> details) {
         standingBy = null;
         if (from == State.SETTLING) {
-            narrator.say(why(reason) + "standing by", details);
+            tell(!why(reason).isEmpty(), why(reason) + "standing by", details);
         } else if (from == State.STOPPING || from == State.STUCK) {
-            narrator.say(program + " is stopped; standing by", details);
+            tell(lost, program + " is stopped; standing by", details);
         }
         asking = narrator.every(BRIEF, ASK_AGAIN, this::askForHolder);
     }
@@ -191,7 +201,7 @@ final class RunNarrator implements SingletonListener {
                 .orElse("");
         if (state == State.STANDBY && !text.equals(standingBy)) {
             if (!text.isEmpty() || standingBy == null) {
-                narrator.say("standing by" + text);
+                narrator.mention("standing by" + text);
             }
             standingBy = text;
         }
@@ -208,10 +218,13 @@ final class RunNarrator implements SingletonListener {
     synchronized void condition(Condition condition) {
         Problem present = condition.problem().orElse(null);
         if (present != null && !present.equals(problem)) {
-            narrator.say(present.toString(), Map.of("code", present.code()));
+            boolean isFirstWait = condition.phase() != Phase.READY && condition.isReached();
+            troubled |= !isFirstWait;
+            tell(!isFirstWait, present.toString(), Map.of("code", present.code()));
             problem = present;
         } else if (condition.phase() == Phase.READY && problem != null) {
-            narrator.say("the lock service can be used again");
+            tell(troubled, "the lock service can be used again", Map.of());
+            troubled = false;
             problem = null;
         }
     }

@@ -3,92 +3,113 @@ package dev.highlander.cli.run;
 import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.run.TimedChild.TimedOutException;
+import dev.highlander.internal.job.CommandRuns;
+import dev.highlander.internal.singleton.SingletonRunner;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.postgres.PostgresRuns;
-import dev.highlander.postgres.PostgresRuns.Look;
-import dev.highlander.postgres.PostgresRuns.Run;
-import dev.highlander.postgres.UnavailableException;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Exit.Kind;
 import dev.highlander.supervisor.StopReason;
-import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in the database how the runs of a command end, and skips a run that {@code --once-per} makes unnecessary. With that
- * option the key is kept until a success is written, because the next holder would otherwise run the command again.
+ * Records the runs of a command: in the job's record if the command has an option of jobs, and in {@code highlander_runs} if there
+ * is a ledger. A daemon causes no I/O here before its command has ended.
  */
 public final class RunRecorder {
-    /** An earlier run has succeeded, so there is nothing to do. */
-    static final class AlreadyDoneException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        AlreadyDoneException(String message) {
-            super(message, null, false, false);
-        }
-    }
-
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 500;
 
-    private final PostgresRuns runs;
-    private final @Nullable Duration oncePer;
+    private final Locks locks;
+    private final @Nullable PostgresRuns ledger;
+    private final JobOptions job;
+    private final @Nullable EarlierRuns earlier;
     private final String program;
     private final Narrator narrator;
-    /** Completes when the latest record is written or given up. */
+    /** Completes when the latest end is written or given up. */
     private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
-    /** @param oncePer the period in which one successful run is enough; null to never skip a run */
-    RunRecorder(PostgresRuns runs, @Nullable Duration oncePer, String program, Narrator narrator) {
-        this.runs = runs;
-        this.oncePer = oncePer;
+    /** @param earlier decides for {@code --once-per}; null without that option */
+    RunRecorder(
+            Locks locks,
+            @Nullable PostgresRuns ledger,
+            JobOptions job,
+            @Nullable EarlierRuns earlier,
+            String program,
+            Narrator narrator) {
+        this.locks = locks;
+        this.ledger = ledger;
+        this.job = job;
+        this.earlier = earlier;
         this.program = program;
         this.narrator = narrator;
     }
 
-    /** Wraps {@code start} so that the child's end is recorded. */
+    /** Wraps {@code start} so that the run is recorded, or is skipped for {@code --once-per}. */
     public TermStart around(TermStart start) {
         return term -> {
-            Instant began = oncePer == null ? null : beginUnlessDone(term, oncePer);
-            return new FollowedChild(start.start(term), new Recorded(term, began));
+            if (!job.isGiven()) {
+                return new FollowedChild(start.start(term), new Recorded(term));
+            }
+            var unused = written.get(); // wait for this node's own success, if the key was lost before it was written
+            Optional<String> done = earlier == null ? Optional.empty() : earlier.done(term.key());
+            if (done.isPresent()) {
+                write(Duration.ZERO, () -> runs(term).ifPresent(runs -> runs.skip(term, job.tick())));
+                SingletonRunner.nameEnding(term, "skipped");
+                return new SkippedChild(done.get());
+            }
+            Recorded recorded = new Recorded(term);
+            write(Duration.ZERO, recorded::begin);
+            term.ensureHeld(); // the records may have taken long
+            try {
+                return new FollowedChild(start.start(term), recorded);
+            } catch (IOException e) {
+                write(Duration.ZERO, () -> recorded.end(Outcome.FAILED, "could not be started"));
+                throw e;
+            }
         };
     }
 
-    /**
-     * Returns the server's time if no run has succeeded within {@code window}. Nothing may start without an answer, so
-     * this retries until the start is cancelled.
-     */
-    private Instant beginUnlessDone(Term term, Duration window)
-            throws AlreadyDoneException, ExecutionException, InterruptedException {
-        var unused = written.get(); // wait for this node's own success, if the key was lost before it was written
-        boolean told = false;
+    private Optional<CommandRuns> runs(Term term) {
+        JobRecords store = locks.jobRecords();
+        return store.absence().isPresent()
+                ? Optional.empty()
+                : Optional.of(new CommandRuns(store, term.key(), job.oncePer(), narrator::say));
+    }
+
+    /** Tries {@code writing} at least once, and again for as long as {@code patience}. A failure is reported, and stops nothing. */
+    private void write(Duration patience, Runnable writing) throws InterruptedException {
+        long endNanos = System.nanoTime() + patience.toNanos();
         while (true) {
             try {
-                Look look = runs.lastSuccess(term.key(), window);
-                Optional<Run> success = look.success();
-                if (success.isEmpty()) {
-                    return look.now();
+                writing.run();
+                return;
+            } catch (LocksUnavailableException e) {
+                if (!job.isGiven()) {
+                    LOG.log(Level.INFO, "the end of " + program + " is not recorded", e);
+                    return;
                 }
-                throw new AlreadyDoneException(program + " does not run, since a run that began at "
-                        + success.get().began().truncatedTo(ChronoUnit.SECONDS) + " on "
-                        + success.get().node() + " has succeeded, and --once-per is " + DurationText.of(window));
-            } catch (UnavailableException e) {
-                if (!told) {
-                    narrator.say("waiting with " + program + ", since earlier runs are not known: " + e.getMessage());
-                    told = true;
+                if (System.nanoTime() - endNanos >= 0) {
+                    narrator.say("the record of " + program + " can't be written"
+                            + (patience.isZero() ? "" : ", so another node may run it again") + ": " + e.getMessage());
+                    return;
                 }
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
     }
 
@@ -99,54 +120,75 @@ public final class RunRecorder {
 
     private final class Recorded implements FollowedChild.Follower {
         private final Term term;
-        private final @Nullable Instant began;
+        private final Instant tick = job.tick();
+        private final Instant began = Instant.now();
         private final long startedNanos = System.nanoTime();
 
-        Recorded(Term term, @Nullable Instant began) {
+        Recorded(Term term) {
             this.term = term;
-            this.began = began;
         }
 
+        void begin() {
+            runs(term).ifPresent(runs -> runs.begin(term, tick, began));
+        }
+
+        /** A job keeps its key until its outcome is written. The next holder would count the run as lost, and run it again. */
         @Override
         public CompletionStage<?> ended(Exit exit, Optional<StopReason> asked) {
-            Duration took = Duration.ofNanos(System.nanoTime() - startedNanos);
-            boolean succeeded = exit.kind() == Kind.COMPLETED && asked.isEmpty();
-            boolean decides = began != null && succeeded; // whether the next holder runs the command
+            Outcome outcome = outcome(exit, asked.isPresent());
+            if (outcome == Outcome.TIMED_OUT) {
+                SingletonRunner.nameEnding(term, "timed out");
+            }
             CompletableFuture<Void> writing = new CompletableFuture<>();
+            written = writing;
             Time.system().fork("highlander-record", () -> {
                 try {
-                    write(exit, took, succeeded, decides);
+                    record(exit, outcome);
+                } catch (InterruptedException e) {
+                    throw new IllegalStateException("Nobody interrupts this thread.", e);
                 } finally {
                     writing.complete(null);
                 }
             });
-            written = writing;
-            return decides ? writing : CompletableFuture.completedFuture(null);
+            return job.isGiven() && asked.isEmpty() ? writing : CompletableFuture.completedFuture(null);
         }
 
-        private void write(Exit exit, Duration took, boolean succeeded, boolean decides) {
-            long endNanos = System.nanoTime() + PATIENCE_NANOS;
-            while (true) {
-                try {
-                    runs.add(term.key(), term.token(), term.node(), began, took, exit.status(), succeeded);
-                    return;
-                } catch (UnavailableException e) {
-                    String what = "the end of " + program + " is not remembered";
-                    if (!decides) {
-                        LOG.log(Level.INFO, what, e);
-                        return;
-                    }
-                    if (System.nanoTime() - endNanos > 0) {
-                        narrator.say(what + ", so another node may run it again: " + e.getMessage());
-                        return;
-                    }
-                }
-                try {
-                    TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-                } catch (InterruptedException e) {
-                    throw new IllegalStateException("Nobody interrupts this thread.", e);
-                }
+        private static Outcome outcome(Exit exit, boolean asked) {
+            if (exit.cause().orElse(null) instanceof TimedOutException) {
+                return Outcome.TIMED_OUT;
             }
+            if (asked || exit.kind() == Kind.STOPPED) {
+                return Outcome.LOST;
+            }
+            return exit.kind() == Kind.COMPLETED ? Outcome.SUCCEEDED : Outcome.FAILED;
+        }
+
+        /** The job's record comes first, because it tells readers of the ledger that a success was a run by hand. */
+        private void record(Exit exit, Outcome outcome) throws InterruptedException {
+            boolean succeeded = outcome == Outcome.SUCCEEDED;
+            Duration patience = succeeded && earlier != null ? PATIENCE : Duration.ZERO;
+            if (job.isGiven() || succeeded) {
+                String status = exit.status().isPresent()
+                        ? "exit status " + exit.status().getAsInt()
+                        : "";
+                write(patience, () -> end(outcome, succeeded ? "" : status));
+            }
+            PostgresRuns table = ledger;
+            if (table != null) {
+                write(
+                        patience,
+                        () -> table.add(term.key(), term.token(), term.node(), null, took(), exit.status(), succeeded));
+            }
+        }
+
+        void end(Outcome outcome, String detail) {
+            runs(term)
+                    .filter(runs -> job.isGiven() || runs.hasOncePer())
+                    .ifPresent(runs -> runs.end(term, tick, began, outcome, detail, began.plus(took())));
+        }
+
+        private Duration took() {
+            return Duration.ofNanos(System.nanoTime() - startedNanos);
         }
     }
 }

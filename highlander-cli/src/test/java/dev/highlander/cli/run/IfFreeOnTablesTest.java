@@ -74,7 +74,7 @@ class IfFreeOnTablesTest {
         execute("update highlander_server set settled = '-', longest_lease_ms = 3600000");
         try (JdbcLocks locks = connect("node-b");
                 Singleton job = start(locks)) {
-            ifFree.watch(locks, KEY, job);
+            ifFree.watch(locks, KEY, job, Duration.ZERO);
 
             assertThat(ifFree.taken()).succeedsWithin(PATIENCE).isEqualTo("node-a holds the key");
         }
@@ -89,7 +89,7 @@ class IfFreeOnTablesTest {
         execute("update highlander_key set holder = 'run'");
         try (JdbcLocks locks = connect("node-b");
                 Singleton job = start(locks)) {
-            ifFree.watch(locks, KEY, job);
+            ifFree.watch(locks, KEY, job, Duration.ZERO);
 
             await().atMost(PATIENCE).until(job::isRunning);
             assertThat(ifFree.taken()).isNotDone();

@@ -1,0 +1,31 @@
+package dev.highlander.cli.cron;
+
+import dev.highlander.embedded.PostgresServer;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+
+/** A crontab whose key is in a Postgres database of its own. */
+abstract class PostgresCrontab extends Crontab {
+    private final PostgresServer server = PostgresServer.shared(18);
+    private final String database = server.newDatabase();
+
+    @Override
+    void closePlace() {
+        server.dropDatabase(database);
+    }
+
+    @Override
+    Map<String, String> place() {
+        return Map.of("DATABASE_URL", server.libpqUrl(database));
+    }
+
+    void execute(String sql) throws SQLException {
+        try (Connection admin = DriverManager.getConnection(server.url(database));
+                Statement statement = admin.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+}
