@@ -69,6 +69,7 @@ class ArchiveIT {
                 "share/bash-completion/completions/highlander",
                 "share/zsh/site-functions/_highlander",
                 "examples/Containerfile",
+                "examples/crontab",
                 "examples/highlander@.service",
                 "examples/kubernetes.yaml",
                 "LICENSE")) {

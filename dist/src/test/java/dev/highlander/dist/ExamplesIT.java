@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.dist.Packaged.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,15 @@ class ExamplesIT {
 
         assertEnoughTimeToStop(find(unit, "--grace ([0-9]+s)"), find(unit, "^TimeoutStopSec=([0-9]+)$"));
         assertThat(unit).contains("KillMode=mixed");
+    }
+
+    @Test
+    void the_crontab_has_the_lines_of_the_guide() throws Exception {
+        String guide = Files.readString(Path.of("..", "docs", "command-line.md"));
+
+        assertThat(guide)
+                .contains(find(example("crontab"), "(highlander run .*)"))
+                .contains(find(example("crontab"), "(highlander history .*) >"));
     }
 
     @Test

@@ -73,6 +73,7 @@ class UsageIT {
         run --key k --lease 999999999999h -- x             | 64  | Invalid value for option '--lease': "999999999999h" is too long. Write less than 292 years.
         run --key k --grace 99999999999999999999s -- x     | 64  | Invalid value for option '--grace': "99999999999999999999s" is too long.
         run --key k --connect-timeout 5 -- x               | 64  | Invalid value for option '--connect-timeout': "5" has no unit. Write whole numbers with units
+        run --key k --cluster c --once-per 1h -- x         | 64  | --once-per needs the record of earlier runs, and a peer cluster forgets it
         run --key k -- x                                   | 64  | Nothing says where keys are kept. Give --locks URL, set DATABASE_URL in the environment, or give --local
         status                                             | 64  | Nothing says where keys are kept.
         status --local --interval 1s                       | 64  | --interval is the time between the looks of --watch
