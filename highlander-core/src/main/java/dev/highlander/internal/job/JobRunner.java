@@ -114,6 +114,7 @@ final class JobRunner {
     }
 
     private void found(Found what) {
+        job.warnIfCatchUpIsNotStored();
         on(() -> machine.found(what, now()));
     }
 

@@ -43,6 +43,7 @@ public final class OpenJob {
     private volatile boolean isDamaged;
     private @Nullable SharedRecord told;
     private boolean isEchoed = true;
+    private boolean isWarned;
     private @Nullable JobRecord remembered;
     private volatile @Nullable JobRunner runner;
 
@@ -189,6 +190,15 @@ public final class OpenJob {
         isDamaged = damaged;
         JobRecord own = remembered;
         return stored.map(record -> own != null && own.term() == record.term() ? own : record);
+    }
+
+    void warnIfCatchUpIsNotStored() {
+        if (!isWarned && book.isAbsent() && !spec.catchUp().isZero()) {
+            isWarned = true;
+            JobLog.warn(
+                    label(),
+                    "has catchUp, but its record is not stored. It can't make up for ticks that are due while all nodes are down.");
+        }
     }
 
     void show(JobRecord record) {

@@ -57,6 +57,7 @@ class PromisedBesideLedgerTest {
             Promises.in("postgres-tables.txt").areExactly(database.tables());
             ROWS.areExactly(rows(database));
 
+            database.execute("delete from highlander_jobs"); // earlier versions have no such records
             for (String table : List.of("highlander_runs", "highlander_ticks", "highlander_notes")) {
                 database.execute("delete from " + table);
                 database.restore(ROWS, table);

@@ -27,7 +27,7 @@ public class DailyImport {
 
     /** Runs as soon as an instance gets the key, and then once a minute. */
     @Scheduled(fixedDelay = 60_000)
-    @ClusterSingleton("daily-import")
+    @ClusterSingleton(value = "daily-import", anewEachTerm = "true")
     void run() throws Exception {
         LocalDate today = LocalDate.now(ZoneOffset.UTC); // the same on all instances
         JobParameters parameters =

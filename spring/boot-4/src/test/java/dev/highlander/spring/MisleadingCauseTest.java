@@ -85,24 +85,6 @@ class MisleadingCauseTest {
     }
 
     @Test
-    void catching_up_on_tables_is_not_blamed_on_a_setting() {
-        for (String ledger : List.of("false", "true")) {
-            assertThat(catchUpWarning(on(MYSQL)
-                            .withPropertyValues("highlander.locks=jdbc", "highlander.postgres.ledger=" + ledger)))
-                    .contains("Only advisory locks of Postgres record ticks", "has JdbcLocks", "Remove catchUp");
-        }
-    }
-
-    @Test
-    void catching_up_on_postgres_lacks_only_the_ledger() {
-        assertThat(catchUpWarning(Fakes.plain()
-                        .withPropertyValues(
-                                "highlander.url=" + PostgresServer.shared(18).url())))
-                .endsWith(
-                        "Ticks are recorded only with a ledger. Set highlander.postgres.ledger=true on all instances.");
-    }
-
-    @Test
     void a_ledger_on_mysql_is_named_as_the_reason_of_the_refusal() {
         assertAnalysis(
                 on(MYSQL).withPropertyValues("highlander.postgres.ledger=true"),
@@ -137,18 +119,6 @@ class MisleadingCauseTest {
                 Fakes.plain().withPropertyValues("highlander.url=jdbc:spy:postgresql://db.example/books"),
                 "has the driver \"spy\" in front",
                 "highlander.url");
-    }
-
-    private static String catchUpWarning(ApplicationContextRunner application) {
-        try (Log log = Log.of("dev.highlander.spring")) {
-            scheduling(application)
-                    .withBean(CatchingUp.class)
-                    .run(context -> assertThat(context).hasNotFailed());
-            return log.all().stream()
-                    .filter(line -> line.contains("catchUp"))
-                    .findFirst()
-                    .orElseThrow();
-        }
     }
 
     private static void assertAnalysis(ApplicationContextRunner application, String what, String remedy) {
@@ -257,12 +227,6 @@ class MisleadingCauseTest {
 
     static class OverrideOfBoth extends Repeated {
         @Override
-        void report() {}
-    }
-
-    static class CatchingUp {
-        @Scheduled(cron = "@yearly")
-        @ClusterSingleton(value = "jobs", catchUp = true)
         void report() {}
     }
 }

@@ -36,11 +36,12 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       {@link dev.highlander.supervisor.ChildSpec} runs under this key instead of its id, with its own settings.
  * </ul>
  *
- * <p>Only calls by Spring's scheduler and by Highlander are limited to one instance. A direct call of the method, such as from
+ * <p>Only calls by Highlander are limited to one instance. A direct call of the method, such as from
  * a test or a controller, is not guarded: it runs at once, on the calling instance.
  *
- * <p>A method has no parameters, or a {@link dev.highlander.Term}. When the key is lost, the method is interrupted and has to
- * end: see {@code highlander.when-stuck}.
+ * <p>A method has no parameters, or a {@link dev.highlander.Term}. A {@code @Scheduled} method may take a {@link
+ * dev.highlander.job.Run} instead. When the key is lost, the method is interrupted and has to end: see {@code
+ * highlander.when-stuck}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -60,8 +61,8 @@ public @interface ClusterSingleton {
     /**
      * How long an orderly stop may take, such as {@code 30s} or {@code 0s}. After that, the singleton is interrupted again and
      * counts as stuck. The default is five seconds. A run of a {@code @Scheduled} method may finish within this time before it
-     * is interrupted. For such a method, the default is {@code spring.lifecycle.timeout-per-shutdown-phase}. May have
-     * {@code ${placeholders}} and {@code #{expressions}}.
+     * is interrupted. For such a method, the default is the time for which its scheduler awaits termination, or else {@code
+     * spring.lifecycle.timeout-per-shutdown-phase}. May have {@code ${placeholders}} and {@code #{expressions}}.
      */
     String grace() default "";
 
@@ -73,10 +74,37 @@ public @interface ClusterSingleton {
     String expectProgress() default "";
 
     /**
-     * Whether a cron schedule makes up for a tick that was due while no instance held the key. When a term begins, the latest
-     * missed tick runs once. Only for {@code @Scheduled} methods. Needs {@code highlander.postgres.ledger=true}.
+     * Whether the latest missed tick runs however late it is, for example after all instances were down. Without this, a tick may
+     * be as late as the grace plus the longest takeover. Only for {@code @Scheduled} methods, like the next five attributes.
      */
     boolean catchUp() default false;
+
+    /**
+     * How long a run may take, such as {@code 2h}. After that, it is interrupted and recorded as timed out. There is no limit by
+     * default. May have {@code ${placeholders}} and {@code #{expressions}}, like the next four attributes.
+     */
+    String timeLimit() default "";
+
+    /**
+     * How often a tick is tried again if its run fails, times out or is lost with its instance: {@code 0} to {@code 100}. There are
+     * no retries by default.
+     */
+    String retries() default "";
+
+    /** The wait before each retry, such as {@code 1m}. The default is ten seconds. */
+    String retryPause() default "";
+
+    /**
+     * With {@code true}, fixed rates and delays begin anew whenever an instance gets the key. With {@code false}, they go on from the
+     * last run on any instance. The default is {@code highlander.jobs.anew-each-term}, or else {@code false}.
+     */
+    String anewEachTerm() default "";
+
+    /**
+     * With {@code true}, every program that may connect to the lock service can run these methods by hand: see {@link
+     * dev.highlander.job.JobSpec#startedByAnybody}.
+     */
+    String startedByAnybody() default "";
 
     /**
      * The instances that should run the singleton: see {@link dev.highlander.Highlander#preferredNodes}. Each entry may have

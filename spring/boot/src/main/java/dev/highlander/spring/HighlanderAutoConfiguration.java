@@ -13,7 +13,6 @@ import dev.highlander.spring.internal.locks.InitializedDatabase;
 import dev.highlander.spring.internal.locks.LockProblems;
 import dev.highlander.spring.internal.locks.LocksFactory;
 import dev.highlander.spring.internal.locks.TestAdvice;
-import dev.highlander.spring.internal.scheduled.Ticks;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
 import dev.highlander.spring.internal.singleton.RetryGuard;
 import dev.highlander.spring.internal.singleton.SingletonsLifecycle;
@@ -69,17 +68,6 @@ public class HighlanderAutoConfiguration {
         return new LocksFactory(properties, beans, environment, all(databases)).open();
     }
 
-    @Bean
-    @ConditionalOnMissingBean
-    Ticks highlanderTicks(
-            Locks locks,
-            HighlanderProperties properties,
-            ConfigurableListableBeanFactory beans,
-            Environment environment,
-            ObjectProvider<ApplicationDatabases> databases) {
-        return new LocksFactory(properties, beans, environment, all(databases)).ticks(locks);
-    }
-
     private static List<ApplicationDatabase> all(ObjectProvider<ApplicationDatabases> databases) {
         return databases.stream().flatMap(each -> each.all().stream()).toList();
     }
@@ -132,8 +120,8 @@ public class HighlanderAutoConfiguration {
     }
 
     /**
-     * Spring must not close this bean. {@link SingletonsLifecycle} stops the singleton beans, and closing the locks ends all
-     * other singletons.
+     * Spring must not close this bean. {@link SingletonsLifecycle} stops the singleton beans and all jobs, and closing the locks
+     * ends all other singletons.
      */
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
@@ -208,6 +196,9 @@ public class HighlanderAutoConfiguration {
                 TestAdvice.of(beans, locks),
                 properties.phase(),
                 patienceOfSpring,
+                Binder.get(environment)
+                        .bind("highlander.jobs.anew-each-term", Boolean.class)
+                        .orElse(false),
                 locks.guarantee().lease().orElse(Lease.DEFAULT).length());
     }
 }

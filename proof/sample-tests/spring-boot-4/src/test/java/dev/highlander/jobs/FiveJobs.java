@@ -1,6 +1,7 @@
 package dev.highlander.jobs;
 
 import dev.highlander.Term;
+import dev.highlander.job.Run;
 import dev.highlander.spring.ClusterSingleton;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -26,40 +27,46 @@ public class FiveJobs {
 
     @Scheduled(cron = "*/2 * * * * *")
     @ClusterSingleton("cron")
-    void cron(Term term) throws InterruptedException {
-        run(term);
+    void cron(Run run) throws InterruptedException {
+        work(run);
     }
 
     @Scheduled(cron = "*/5 * * * * *", zone = "Asia/Tokyo")
     @ClusterSingleton(value = "catch-up", catchUp = true)
-    void catchUp(Term term) throws InterruptedException {
-        run(term);
+    void catchUp(Run run) throws InterruptedException {
+        work(run);
     }
 
     @Scheduled(fixedRate = 500)
     @ClusterSingleton("rate")
-    void rate(Term term) throws InterruptedException {
-        run(term);
+    void rate(Run run) throws InterruptedException {
+        work(run);
     }
 
     @Scheduled(fixedDelayString = "PT0.3S", initialDelay = 100)
     @ClusterSingleton("delay")
-    void delay(Term term) throws InterruptedException {
-        run(term);
+    void delay(Run run) throws InterruptedException {
+        work(run);
     }
 
     @Scheduled(initialDelay = 1000)
     @ClusterSingleton("once")
-    void once(Term term) throws InterruptedException {
-        run(term);
+    void once(Run run) throws InterruptedException {
+        work(run);
     }
 
     /** Takes a moment, in which it can be killed, frozen or interrupted. */
-    private void run(Term term) throws InterruptedException {
+    private void work(Run run) throws InterruptedException {
+        Term term = run.term();
         String job = term.key().toString();
         Timestamp began = timeOfCheck(term);
         database.update(
-                "insert into ran (job, node, token, began) values (?, ?, ?, ?)", job, term.node(), term.token(), began);
+                "insert into ran (job, node, token, tick, began) values (?, ?, ?, ?, ?)",
+                job,
+                term.node(),
+                term.token(),
+                Timestamp.from(run.tick()),
+                began);
         Thread.sleep(200);
         Timestamp ended = timeOfCheck(term);
         database.update(

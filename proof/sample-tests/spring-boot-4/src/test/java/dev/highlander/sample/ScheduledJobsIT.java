@@ -49,8 +49,9 @@ class ScheduledJobsIT {
     void table() throws SQLException {
         try (Connection connection = server.connect(database);
                 Statement statement = connection.createStatement()) {
-            statement.execute("create table ran (id bigserial primary key, job text not null, node text not null,"
-                    + " token bigint not null, began timestamptz not null, ended timestamptz)");
+            statement.execute(
+                    "create table ran (id bigserial primary key, job text not null, node text not null,"
+                            + " token bigint not null, tick timestamptz not null, began timestamptz not null, ended timestamptz)");
         }
     }
 
@@ -79,7 +80,7 @@ class ScheduledJobsIT {
             // One of the two is enough: the latest tick may come just when an instance begins.
             assertThat(frozen.log() + drained.log())
                     .as("what became due while nobody held the key")
-                    .contains("FiveJobs.catchUp runs now for its tick of ");
+                    .containsPattern("catchUp.* runs late for its tick of ");
             frozen.thaw(); // it halts if it was frozen in a run that does not end at once
             Instance last = start();
             awaitAnswer(last);
@@ -124,8 +125,7 @@ class ScheduledJobsIT {
                         + " on a.job = b.job and a.began < b.began and a.ended > b.began"))
                 .as("runs that ended after the next had begun")
                 .isEmpty();
-        assertThat(rows("select job, floor(extract(epoch from began) / 2), count(*) from ran where job = 'cron'"
-                        + " group by 1, 2 having count(*) > 1"))
+        assertThat(rows("select job, tick, count(*) from ran group by 1, 2 having count(*) > 1"))
                 .as("ticks that began twice")
                 .isEmpty();
     }

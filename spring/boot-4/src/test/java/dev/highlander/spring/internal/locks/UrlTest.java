@@ -100,6 +100,7 @@ class UrlTest {
                                     administrator,
                                     "select string_agg(distinct tableowner, ',') from pg_tables where tablename like 'highlander%'"))
                     .isEqualTo("anna");
+            execute(administrator, "delete from highlander_jobs"); // leaves what version 0.2.0 has recorded
             execute(administrator, "update highlander_ticks set tick = now() - interval '2 years'");
 
             application.run(second ->

@@ -148,14 +148,14 @@ class ScheduledTest {
             await().atMost(Duration.ofMinutes(2)).until(() -> locks.waiting(JOBS) == 1);
             FakeLocks.FakeHold hold = locks.grant(JOBS);
             assertThat(ran.next()).isEqualTo("run began");
-            try (Log log = Log.of("dev.highlander.spring")) {
+            try (Log log = Log.of("dev.highlander.job")) {
                 locks.lose(JOBS, Loss.DISCONNECTED);
 
                 assertThat(ran.next()).isEqualTo("run was interrupted");
-                assertThat(log.awaits("is interrupted")).contains("run() of the singleton jobs");
+                assertThat(hold.isReleased()).isFalse();
+                context.getBean(Unhurried.class).end.countDown();
+                assertThat(log.awaits("has not finished")).contains("run", "jobs", "its key is lost");
             }
-            assertThat(hold.isReleased()).isFalse();
-            context.getBean(Unhurried.class).end.countDown();
             await().atMost(Duration.ofMinutes(2)).until(hold::isReleased);
         });
     }

@@ -115,7 +115,7 @@ class ExpressionAsTextTest {
 
     private static void found(ApplicationContextRunner application, Consumer<SingletonBean> check) {
         application.run(context -> assertThat(SingletonBeans.find(
-                        context.getBeanFactory(), context.getBean(Highlander.class), Duration.ofSeconds(30)))
+                        context.getBeanFactory(), context.getBean(Highlander.class), Duration.ofSeconds(30), false))
                 .singleElement()
                 .satisfies(check));
     }

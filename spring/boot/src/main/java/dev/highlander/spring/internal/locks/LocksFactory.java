@@ -10,13 +10,10 @@ import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;
 import dev.highlander.spring.internal.SetupException;
-import dev.highlander.spring.internal.scheduled.Ticks;
 import java.lang.System.Logger.Level;
-import java.sql.Connection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -136,33 +133,6 @@ public final class LocksFactory {
         public <T> Optional<T> object(Class<T> type) {
             return Optional.ofNullable(beans.getBeanProvider(type).getIfUnique());
         }
-    }
-
-    /** Returns the record of ticks for {@code locks}, which may be the application's own bean. */
-    public Ticks ticks(Locks locks) {
-        if (!POSTGRES || !PostgresService.areAdvisory(locks)) {
-            return new Ticks.None("Only advisory locks of Postgres record ticks, and this application has "
-                    + locks.getClass().getSimpleName()
-                    + ". Remove catchUp, or stop all instances and set highlander.url to a Postgres, with"
-                    + " highlander.postgres.ledger=true.");
-        }
-        if (!properties.postgres().ledger()) {
-            return new Ticks.None(
-                    "Ticks are recorded only with a ledger. Set highlander.postgres.ledger=true on all instances.");
-        }
-        return postgres().ticks(locks, () -> connections().call());
-    }
-
-    private Callable<Connection> connections() {
-        Optional<String> url = lockProperties.url();
-        if (url.isPresent()) {
-            return postgres().connections(new ApplicationDatabase(url.get(), null, null));
-        }
-        LockChoice choice = LockChoice.of(properties, facts());
-        if (choice instanceof LockChoice.FromDataSource source) {
-            return beans.getBean(source.name(), DataSource.class)::getConnection;
-        }
-        return postgres().connections(((LockChoice.Postgres) choice).database());
     }
 
     private LockChoice.Facts facts() {

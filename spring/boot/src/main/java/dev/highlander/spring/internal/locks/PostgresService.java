@@ -1,6 +1,5 @@
 package dev.highlander.spring.internal.locks;
 
-import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
@@ -9,19 +8,13 @@ import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
-import dev.highlander.spring.internal.scheduled.TickTable;
-import dev.highlander.spring.internal.scheduled.Ticks;
-import java.lang.reflect.Proxy;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.util.Properties;
-import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens advisory locks with the properties {@code highlander.postgres.*}, and records ticks beside their ledger. A separate
- * class, because highlander-postgres may be absent.
+ * Opens advisory locks with the properties {@code highlander.postgres.*}. A separate class,
+ * because highlander-postgres may be absent.
  */
 public final class PostgresService {
     private final HighlanderProperties.Postgres settings;
@@ -70,30 +63,6 @@ public final class PostgresService {
         set(logIn, "password", database.password());
         logIn.keySet().removeAll(url.properties().keySet()); // the driver prefers the URL's values too
         return logIn;
-    }
-
-    static boolean areAdvisory(Locks locks) {
-        return locks instanceof PostgresLocks;
-    }
-
-    /** Returns the record of ticks beside the ledger of {@code locks}, which are {@linkplain #areAdvisory advisory}. */
-    Ticks ticks(Locks locks, Callable<Connection> connections) {
-        return new TickTable(connections, ((PostgresLocks) locks).namespace(), settings.ledgerSchema(), lease);
-    }
-
-    /**
-     * Opens connections to {@code database}, apart from the session of the locks. When a singleton's term ends, its connections
-     * are aborted and its wait for a new one ends.
-     */
-    Callable<Connection> connections(ApplicationDatabase database) {
-        DatabaseUrl url = DatabaseUrl.parse(database.url());
-        Properties all = url.properties();
-        all.putAll(preferred(logIn(database, url)));
-        DataSource driver = (DataSource) Proxy.newProxyInstance(
-                PostgresService.class.getClassLoader(),
-                new Class<?>[] {DataSource.class},
-                (self, method, arguments) -> DriverManager.getConnection(url.jdbcUrl(), all));
-        return TermDataSource.ofPool(driver)::getConnection;
     }
 
     /** Lets the properties {@code highlander.postgres.*} override the application's settings. */

@@ -2,37 +2,44 @@ package dev.highlander.spring.internal.scheduled;
 
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
+import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.ScheduledTask;
-import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /**
- * Spring's processor of {@code @Scheduled}, changed to skip the methods of singletons. A {@link ScheduledTerm} schedules those
- * methods for one term, on this processor's scheduler.
+ * Spring's processor of {@code @Scheduled}, changed to skip the methods of singletons. {@link ScheduledJobs} runs those methods, with
+ * the settings of this processor's schedulers.
  */
 public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcessor {
-    private final ScheduledTaskRegistrar registrar;
-    private final CountDownLatch configured = new CountDownLatch(1);
-    private final Set<ScheduledTerm> terms = ConcurrentHashMap.newKeySet();
+    private final GuardedRegistrar registrar;
+    private final Set<ScheduledJobs> singletons = new CopyOnWriteArraySet<>();
     private @Nullable ConfigurableListableBeanFactory beans;
 
+    // Written under the lock of waiting.
+    private final List<Runnable> waiting = new ArrayList<>();
+    private volatile @Nullable Schedulers schedulers;
+
     ScheduledProcessor() {
-        this(new ScheduledTaskRegistrar());
+        this(new GuardedRegistrar());
     }
 
-    private ScheduledProcessor(ScheduledTaskRegistrar registrar) {
+    private ScheduledProcessor(GuardedRegistrar registrar) {
         super(registrar);
         this.registrar = registrar;
     }
@@ -47,9 +54,13 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        boolean singleton =
-                beans != null && Beans.annotationOf(beans, name, AopProxyUtils.ultimateTargetClass(bean)) != null;
-        return singleton ? bean : super.postProcessAfterInitialization(bean, name);
+        if (beans == null || Beans.annotationOf(beans, name, AopProxyUtils.ultimateTargetClass(bean)) == null) {
+            return super.postProcessAfterInitialization(bean, name);
+        }
+        if (schedulers == null) {
+            registrar.watch(bean, name);
+        }
+        return bean;
     }
 
     @Override
@@ -59,34 +70,60 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
         }
     }
 
-    /** Spring chooses the scheduler when the context is refreshed, which is after singletons are started. */
+    /** Spring chooses the scheduler when the context is refreshed. A failure of an action fails the application's start. */
     @Override
     public void onApplicationEvent(ApplicationContextEvent event) {
         super.onApplicationEvent(event);
-        if (registrar.getScheduler() != null) {
-            configured.countDown();
+        TaskScheduler chosen = registrar.getScheduler();
+        if (chosen != null && schedulers == null) {
+            List<Runnable> actions;
+            synchronized (waiting) {
+                schedulers = new Schedulers(chosen, beans);
+                actions = List.copyOf(waiting);
+                waiting.clear();
+            }
+            actions.forEach(Runnable::run);
         }
     }
 
-    /** Waits until Spring has chosen the scheduler. Returns the registrar that has the scheduler and the observation registry. */
-    ScheduledTaskRegistrar awaitRegistrar() throws InterruptedException {
-        configured.await();
-        return registrar;
+    void whenConfigured(Runnable action) {
+        synchronized (waiting) {
+            if (schedulers == null) {
+                waiting.add(action);
+                return;
+            }
+        }
+        action.run();
     }
 
-    void began(ScheduledTerm term) {
-        terms.add(term);
+    /** Returns the settings of the scheduler that Spring would choose. {@code name} is empty for the default. */
+    SchedulerSettings scheduler(String name) {
+        return Objects.requireNonNull(schedulers).named(resolve(name));
     }
 
-    void ended(ScheduledTerm term) {
-        terms.remove(term);
+    String resolve(String text) {
+        return beans == null ? text : Objects.toString(new EmbeddedValueResolver(beans).resolveStringValue(text), "");
+    }
+
+    @Nullable
+    ClassLoader classLoader() {
+        return beans == null ? null : beans.getBeanClassLoader();
+    }
+
+    @Nullable
+    ObservationRegistry observations() {
+        return registrar.getObservationRegistry();
+    }
+
+    void list(ScheduledJobs singleton) {
+        singletons.add(singleton);
     }
 
     /** Includes the tasks of singletons while this instance holds their keys. */
     @Override
     public Set<ScheduledTask> getScheduledTasks() {
         Set<ScheduledTask> all = new LinkedHashSet<>(super.getScheduledTasks());
-        terms.forEach(term -> all.addAll(term.getScheduledTasks()));
+        singletons.stream().flatMap(ScheduledJobs::listed).forEach(all::add);
         return all;
     }
 }

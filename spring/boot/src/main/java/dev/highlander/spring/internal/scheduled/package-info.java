@@ -1,5 +1,5 @@
 /**
- * Runs {@code @Scheduled} methods on the instance that holds their key, and records the ticks of cron schedules. Only
+ * Turns the {@code @Scheduled} methods of singletons into jobs, with the settings of their schedulers. Only
  * Highlander may use this package.
  */
 @NullMarked

@@ -54,9 +54,32 @@ final class AttributeValues {
 
     /** Empty if the attribute is blank. */
     Optional<Duration> duration(String attribute) {
-        return Optional.of(evaluated(withProperties(attribute)))
-                .filter(text -> !text.isBlank())
-                .map(DurationStyle::detectAndParse);
+        return text(attribute).map(DurationStyle::detectAndParse);
+    }
+
+    /** Empty if the attribute is blank. */
+    Optional<Integer> number(String name, String attribute) {
+        return text(attribute).map(text -> {
+            try {
+                return Integer.valueOf(text);
+            } catch (NumberFormatException e) {
+                throw new IllegalArgumentException(name + " is \"" + text + "\", which is not a whole number.", e);
+            }
+        });
+    }
+
+    /** Empty if the attribute is blank. */
+    Optional<Boolean> flag(String name, String attribute) {
+        return text(attribute).map(text -> {
+            if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+                throw new IllegalArgumentException(name + " is \"" + text + "\", which is neither true nor false.");
+            }
+            return Boolean.valueOf(text);
+        });
+    }
+
+    private Optional<String> text(String attribute) {
+        return Optional.of(evaluated(withProperties(attribute)).strip()).filter(text -> !text.isEmpty());
     }
 
     List<String> names(String[] attribute) {

@@ -3,12 +3,15 @@ package dev.highlander.spring.internal.singleton;
 import dev.highlander.Highlander;
 import dev.highlander.Term;
 import dev.highlander.TermTask;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Run;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
-import dev.highlander.spring.internal.scheduled.Schedule;
+import dev.highlander.spring.internal.scheduled.JobSettings;
+import dev.highlander.spring.internal.scheduled.ScheduledJobs;
+import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.spring.internal.scheduled.ScheduledProcessor;
-import dev.highlander.spring.internal.scheduled.Ticks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Restart;
 import dev.highlander.supervisor.Shutdown;
@@ -17,14 +20,13 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
@@ -40,12 +42,18 @@ final class ChildFactory {
     private final ConfigurableListableBeanFactory beans;
     private final Highlander highlander;
     private final Duration patienceOfSpring;
+    private final boolean anewEachTerm;
     private final AttributeValues values;
 
-    ChildFactory(ConfigurableListableBeanFactory beans, Highlander highlander, Duration patienceOfSpring) {
+    ChildFactory(
+            ConfigurableListableBeanFactory beans,
+            Highlander highlander,
+            Duration patienceOfSpring,
+            boolean anewEachTerm) {
         this.beans = beans;
         this.highlander = highlander;
         this.patienceOfSpring = patienceOfSpring;
+        this.anewEachTerm = anewEachTerm;
         this.values = new AttributeValues(beans);
     }
 
@@ -54,7 +62,7 @@ final class ChildFactory {
         try {
             if (annotation == null) {
                 ChildSpec spec = (ChildSpec) bean;
-                return new SingletonBean(Key.of(spec.id()), spec, origin, name, List.of(), List.of());
+                return new SingletonBean(Key.of(spec.id()), spec, origin, name, List.of(), List.of(), null);
             }
             Key key = values.key(annotation.value(), origin);
             if (annotation.catchUp()) {
@@ -63,6 +71,7 @@ final class ChildFactory {
                         "{0} has catchUp = true, which has no effect without a @Scheduled method. Remove catchUp.",
                         origin);
             }
+            refuseSettingsOfJobs(annotation);
             if (bean instanceof ChildSpec spec) {
                 if (saysMoreThanTheKey(annotation)) {
                     throw SingletonProblems.overruled(origin);
@@ -87,6 +96,19 @@ final class ChildFactory {
     private void warnOfTransactions(String origin, Object bean, Method entry) {
         if (!beans.containsBean("org.springframework.transaction.config.internalTransactionAspect")) {
             TransactionCheck.warn(origin, AopUtils.getTargetClass(bean), entry);
+        }
+    }
+
+    private static void refuseSettingsOfJobs(ClusterSingleton annotation) {
+        if (!(annotation.timeLimit()
+                        + annotation.retries()
+                        + annotation.retryPause()
+                        + annotation.anewEachTerm()
+                        + annotation.startedByAnybody())
+                .isBlank()) {
+            throw new IllegalArgumentException(
+                    "timeLimit, retries, retryPause, anewEachTerm and startedByAnybody are for"
+                            + " @Scheduled methods, and it has no @Scheduled.");
         }
     }
 
@@ -142,6 +164,7 @@ final class ChildFactory {
         Method invocable = invocable(method, bean, origin);
         try {
             Key key = values.key(annotation.value(), origin);
+            refuseSettingsOfJobs(annotation);
             ChildSpec child = isHandedTerm(method)
                     ? highlander.task(key.toString(), term -> Beans.call(invocable, bean, term))
                     : ChildSpec.task(key.toString(), () -> Beans.call(invocable, bean));
@@ -157,7 +180,8 @@ final class ChildFactory {
      */
     Optional<SingletonBean> ofSchedule(String name, String origin, List<Method> methods, ClusterSingleton annotation) {
         for (Method method : methods) {
-            if (!hasParametersToGive(method)) {
+            if (!hasParametersToGive(method)
+                    && !Arrays.equals(method.getParameterTypes(), new Class<?>[] {Run.class})) {
                 throw SingletonProblems.badParameters(origin);
             }
         }
@@ -172,29 +196,56 @@ final class ChildFactory {
             return Optional.empty();
         }
         Object bean = beans.getBean(name);
-        Ticks ticks = beans.getBean(Ticks.class);
-        if (annotation.catchUp() && ticks instanceof Ticks.None none) {
-            LOG.log(Level.WARNING, "{0} has catchUp = true, but its missed ticks are skipped. {1}", origin, none.why());
+        List<ScheduledMethod> scheduled = methods.stream()
+                .map(each -> new ScheduledMethod(bean, each, invocable(each, bean, origin)))
+                .toList();
+        if (annotation.catchUp() && scheduled.stream().anyMatch(ScheduledMethod::hasShedLock)) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} has catchUp = true, which has no effect on a method with @SchedulerLock. Remove @SchedulerLock once all"
+                            + " instances run Highlander.",
+                    origin);
         }
-        Map<Method, Method> invocable = new LinkedHashMap<>();
-        methods.forEach(each -> invocable.put(each, invocable(each, bean, origin)));
-        Schedule schedule = new Schedule(
-                processor.get(), bean, invocable, new EmbeddedValueResolver(beans), ticks, annotation.catchUp());
         try {
             if (annotation.restart() != Restart.ALWAYS
                     || !annotation.expectProgress().isBlank()) {
                 throw new IllegalArgumentException("restart and expectProgress are not for @Scheduled methods.");
             }
-            if (!schedule.isOn()) {
+            if (!ScheduledJobs.areOn(processor.get(), scheduled)) {
                 LOG.log(Level.INFO, "{0} does not run on this instance, because its schedule is off.", origin);
                 return Optional.empty();
             }
             Key key = values.key(annotation.value(), origin);
-            ChildSpec child = highlander.child(key.toString(), schedule).shutdown(shutdown(patienceOfSpring));
-            return Optional.of(singleton(annotation, key, with(annotation, child), origin, name));
+            ScheduledJobs jobs = new ScheduledJobs(processor.get(), highlander, key, scheduled, settings(annotation));
+            return Optional.of(new SingletonBean(
+                    key,
+                    with(annotation, jobs.draft().shutdown(shutdown(patienceOfSpring))),
+                    origin,
+                    name,
+                    values.names(annotation.preferredNodes()),
+                    values.names(annotation.avoidedNodes()),
+                    new SingletonBean.Scheduled(
+                            jobs, values.duration(annotation.grace()).isPresent())));
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw SingletonProblems.badSingleton(origin, e);
         }
+    }
+
+    private JobSettings settings(ClusterSingleton annotation) {
+        Optional<Duration> timeLimit = values.duration(annotation.timeLimit());
+        int retries = values.number("retries", annotation.retries()).orElse(0);
+        Optional<Duration> pause = values.duration(annotation.retryPause());
+        boolean anybody =
+                values.flag("startedByAnybody", annotation.startedByAnybody()).orElse(false);
+        return new JobSettings(
+                values.flag("anewEachTerm", annotation.anewEachTerm()).orElse(anewEachTerm), plain -> {
+                    JobSpec job = timeLimit
+                            .map(plain::timeLimit)
+                            .orElse(plain)
+                            .retries(retries, pause.orElse(plain.retryPause()));
+                    job = annotation.catchUp() ? job.catchUp(ChronoUnit.FOREVER.getDuration()) : job;
+                    return anybody ? job.startedByAnybody() : job;
+                });
     }
 
     private Optional<ScheduledProcessor> processor(String origin) {
@@ -241,7 +292,8 @@ final class ChildFactory {
                 origin,
                 bean,
                 values.names(annotation.preferredNodes()),
-                values.names(annotation.avoidedNodes()));
+                values.names(annotation.avoidedNodes()),
+                null);
     }
 
     private ChildSpec with(ClusterSingleton annotation, ChildSpec child) {

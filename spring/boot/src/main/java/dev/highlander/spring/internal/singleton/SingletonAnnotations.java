@@ -4,7 +4,7 @@ import dev.highlander.TermTask;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.SetupException;
-import dev.highlander.spring.internal.scheduled.Schedule;
+import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Task;
 import java.lang.reflect.Method;
@@ -103,7 +103,7 @@ record SingletonAnnotations(
     }
 
     private static List<Method> scheduled(Class<?> type, Set<Method> withKeys) {
-        MethodFilter scheduled = method -> !Schedule.annotations(method).isEmpty() && !withKeys.contains(method);
+        MethodFilter scheduled = method -> !ScheduledMethod.annotations(method).isEmpty() && !withKeys.contains(method);
         return List.copyOf(MethodIntrospector.selectMethods(type, scheduled));
     }
 

@@ -4,8 +4,14 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.HighlanderCustomizer;
+import dev.highlander.spring.internal.scheduled.ScheduledJobs;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeansException;
 
 /**
  * A singleton that the application defines.
@@ -16,9 +22,45 @@ import java.util.List;
  * @param bean the name of the bean that runs. It must exist until the child has ended
  * @param preferred the instances that should run it
  * @param avoided the instances that should run it only if no other can
+ * @param scheduled the rest of its definition, if it has {@code @Scheduled} methods. Then {@code child} is only a draft
  */
 record SingletonBean(
-        Key key, ChildSpec child, String origin, String bean, List<String> preferred, List<String> avoided) {
+        Key key,
+        ChildSpec child,
+        String origin,
+        String bean,
+        List<String> preferred,
+        List<String> avoided,
+        @Nullable Scheduled scheduled) {
+    /**
+     * The {@code @Scheduled} methods of a singleton.
+     *
+     * @param jobs their jobs
+     * @param hasGrace whether the annotation sets the grace
+     */
+    record Scheduled(ScheduledJobs jobs, boolean hasGrace) {}
+
+    /** Completes the child with the settings of its schedulers, which Spring must have chosen. */
+    SingletonBean configured() {
+        if (scheduled == null) {
+            return this;
+        }
+        try {
+            Shutdown shutdown = termination().map(Shutdown::grace).orElse(child.shutdown());
+            return new SingletonBean(
+                    key, scheduled.jobs().child().shutdown(shutdown), origin, bean, preferred, avoided, scheduled);
+        } catch (BeansException e) {
+            throw SingletonProblems.unknownScheduler(origin, e);
+        }
+    }
+
+    /** The grace that a scheduler's wait for termination sets. */
+    Optional<Duration> termination() {
+        return scheduled == null || scheduled.hasGrace()
+                ? Optional.empty()
+                : scheduled.jobs().termination();
+    }
+
     /**
      * Starts the singleton. Without preferred or avoided nodes of its own, it uses those that a {@link HighlanderCustomizer}
      * has set.

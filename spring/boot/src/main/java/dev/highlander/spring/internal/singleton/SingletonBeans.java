@@ -4,7 +4,7 @@ import dev.highlander.Highlander;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.SetupException;
-import dev.highlander.spring.internal.scheduled.Schedule;
+import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.supervisor.ChildSpec;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -34,19 +34,27 @@ final class SingletonBeans {
     private final ChildFactory children;
     private final List<SingletonBean> found = new ArrayList<>();
 
-    private SingletonBeans(ConfigurableListableBeanFactory beans, Highlander highlander, Duration patienceOfSpring) {
+    private SingletonBeans(
+            ConfigurableListableBeanFactory beans,
+            Highlander highlander,
+            Duration patienceOfSpring,
+            boolean anewEachTerm) {
         this.beans = beans;
-        this.children = new ChildFactory(beans, highlander, patienceOfSpring);
+        this.children = new ChildFactory(beans, highlander, patienceOfSpring, anewEachTerm);
     }
 
     /**
      * Finds and checks all singletons. {@code patienceOfSpring} is how long Spring waits for a lifecycle phase to stop.
+     * {@code anewEachTerm} is the default of {@link ClusterSingleton#anewEachTerm}.
      *
      * @throws SetupException if a singleton can't be run, or two have the same key
      */
     static List<SingletonBean> find(
-            ConfigurableListableBeanFactory beans, Highlander highlander, Duration patienceOfSpring) {
-        SingletonBeans search = new SingletonBeans(beans, highlander, patienceOfSpring);
+            ConfigurableListableBeanFactory beans,
+            Highlander highlander,
+            Duration patienceOfSpring,
+            boolean anewEachTerm) {
+        SingletonBeans search = new SingletonBeans(beans, highlander, patienceOfSpring, anewEachTerm);
         SingletonAnnotations.all(beans).forEach(search::look);
         refuseDuplicates(search.found);
         search.found.forEach(singleton -> refuseWhatCannotRun(highlander, singleton));
@@ -69,7 +77,7 @@ final class SingletonBeans {
         annotations.onMethods().forEach((method, annotation) -> {
             String origin = annotations.origin(method);
             requireOne(name, origin);
-            if (Schedule.annotations(method).isEmpty()) {
+            if (ScheduledMethod.annotations(method).isEmpty()) {
                 warnOfRefresh(name, origin);
                 found.add(children.ofMethod(name, origin, method, annotation));
             } else {

@@ -34,7 +34,7 @@ final class SingletonProblems {
         return problem(
                 origin + " is a @ClusterSingleton, and its type, " + type + ", has nothing to run.",
                 "Put @ClusterSingleton on the method to run, or implement Runnable, Task, TermTask or Lifecycle, or give a"
-                        + " ChildSpec.");
+                        + " ChildSpec. For a schedule that is known only at run time, call highlander.schedule(name, schedule, task).");
     }
 
     static SetupException startsByItself(String origin) {
@@ -55,7 +55,7 @@ final class SingletonProblems {
     static SetupException badParameters(String origin) {
         return problem(
                 origin + " is a @ClusterSingleton with parameters that nobody can give.",
-                "Let it have none, or a single dev.highlander.Term.");
+                "Let it have none, or a single dev.highlander.Term. A @Scheduled method may take a dev.highlander.job.Run instead.");
     }
 
     static SetupException returnsAtOnce(String origin, String why) {
@@ -133,6 +133,22 @@ final class SingletonProblems {
                 origin + " has @Scheduled, and the application has a processor of @Scheduled of its own, " + type
                         + ", which would run it on every instance.",
                 "Remove that bean and use @EnableScheduling.");
+    }
+
+    static SetupException unknownScheduler(String origin, RuntimeException why) {
+        return problem(
+                origin + " has @Scheduled with a scheduler that Spring can't provide: " + why.getMessage(),
+                "Correct the attribute scheduler, or define a TaskScheduler bean of that name.",
+                why);
+    }
+
+    static SetupException notABean(Class<?> type) {
+        return problem(
+                "An object of " + type.getName()
+                        + " is a @ClusterSingleton, or has one, but it is not a bean of the context."
+                        + " It would run on no instance.",
+                "Define it as a bean with a name, instead of using createBean, initializeBean or an inner bean. For a job that is"
+                        + " known only at run time, call highlander.schedule(name, schedule, task).");
     }
 
     static SetupException badSingleton(String origin, RuntimeException why) {

@@ -2,10 +2,12 @@ package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.Term;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
-import dev.highlander.spring.internal.scheduled.ScheduledRun;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,19 +21,25 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * Starts the application's singletons last and stops them first, so that the beans they use are available. Each start of the
- * context opens them anew.
+ * context opens them anew. Jobs that the application has scheduled itself stop with them, but only when the context closes.
  */
-public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializingSingleton, DisposableBean {
+public final class SingletonsLifecycle
+        implements SmartLifecycle, SmartInitializingSingleton, DisposableBean, ApplicationContextAware {
     public static final String BEAN = "highlanderSingletons";
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
@@ -42,7 +50,12 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     private final Optional<String> advice;
     private final int phase;
     private final Duration patienceOfSpring;
+    private final boolean anewEachTerm;
     private final Duration lingering;
+    private @Nullable ApplicationContext context;
+
+    /** How long {@link #stop(Runnable)} blocks. A scheduler that awaits the termination of its tasks extends it. */
+    private volatile Duration patience;
 
     /**
      * The thread that was interrupted while it waited in {@link #stop}. This happens to a child that ends its own application.
@@ -57,6 +70,7 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     private List<SingletonBean> defined = List.of();
     private final List<Singleton> open = new ArrayList<>();
     private boolean running;
+    private boolean ownsJobs; // false once they are closed, or if the Highlander is that of a parent context
     private CountDownLatch stopped = new CountDownLatch(1);
 
     /**
@@ -70,6 +84,7 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
             Optional<String> advice,
             int phase,
             Duration patienceOfSpring,
+            boolean anewEachTerm,
             Duration lingering) {
         this.highlander = highlander;
         this.beans = beans;
@@ -77,18 +92,26 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
         this.advice = advice;
         this.phase = phase;
         this.patienceOfSpring = patienceOfSpring;
+        this.patience = patienceOfSpring;
+        this.anewEachTerm = anewEachTerm;
+        this.ownsJobs = beans.getBeanNamesForType(Highlander.class, true, false).length > 0;
         this.lingering = lingering;
+    }
+
+    @Override
+    public void setApplicationContext(ApplicationContext application) {
+        context = application;
     }
 
     /** Finds the singletons now, while a mistake still fails the application's start. */
     @Override
     public void afterSingletonsInstantiated() {
         ShutdownLogging.carry();
-        List<SingletonBean> found = SingletonBeans.find(beans, highlander, patienceOfSpring);
+        List<SingletonBean> found = SingletonBeans.find(beans, highlander, patienceOfSpring, anewEachTerm);
         for (SingletonBean singleton : found) {
             stopBefore(singleton.bean());
-            warnOfLongStop(singleton);
         }
+        found.stream().filter(each -> each.scheduled() == null).forEach(this::warnOfLongStop);
         if (!found.isEmpty()) {
             waits.ifPresent(each -> each.warn(beans));
             advice.ifPresent(text -> LOG.log(Level.INFO, text));
@@ -151,14 +174,14 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
 
     private void warnOfLongStop(SingletonBean singleton) {
         long grace = singleton.child().shutdown().nanos();
-        if (grace != Long.MAX_VALUE && grace > patienceOfSpring.toNanos()) {
+        if (grace != Long.MAX_VALUE && Duration.ofNanos(grace).compareTo(patience) > 0) {
             LOG.log(
                     Level.WARNING,
                     "{0} may take {1} s to stop, and Spring closes what it uses after {2} s: raise"
                             + " spring.lifecycle.timeout-per-shutdown-phase, or let it stop sooner.",
                     singleton.origin(),
                     grace / 1_000_000_000,
-                    patienceOfSpring.toSeconds());
+                    patience.toSeconds());
         }
     }
 
@@ -169,7 +192,32 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
             if (!defined.isEmpty()) {
                 keepAlive(stopped);
             }
-            defined.forEach(singleton -> open.add(singleton.start(highlander)));
+            defined.stream()
+                    .filter(each -> each.scheduled() == null)
+                    .forEach(singleton -> open.add(singleton.start(highlander)));
+            CountDownLatch thisStart = stopped;
+            defined.stream()
+                    .flatMap(each -> Stream.ofNullable(each.scheduled()))
+                    .findFirst()
+                    .ifPresent(any -> any.jobs().whenConfigured(() -> startScheduled(thisStart)));
+        }
+    }
+
+    /** Completes all scheduled singletons before it starts one, so that no job runs in an application that fails to start. */
+    private synchronized void startScheduled(CountDownLatch thisStart) {
+        if (!thisStart.equals(stopped)) {
+            return;
+        }
+        List<SingletonBean> scheduled = defined.stream()
+                .filter(each -> each.scheduled() != null)
+                .map(SingletonBean::configured)
+                .toList();
+        patience = scheduled.stream()
+                .flatMap(each -> each.termination().stream())
+                .reduce(patienceOfSpring, BinaryOperator.maxBy(Duration::compareTo));
+        for (SingletonBean singleton : scheduled) {
+            warnOfLongStop(singleton);
+            open.add(singleton.start(highlander));
         }
     }
 
@@ -189,27 +237,30 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     }
 
     /**
-     * Blocks until all singletons have stopped, for at most Spring's timeout of a phase. Otherwise Spring would at once stop
+     * Blocks until all singletons have stopped, for at most {@link #patience}. Otherwise Spring would at once stop
      * the next beans of this phase, and a lifecycle bean that is a singleton would be stopped twice.
      */
     @Override
     public void stop(Runnable callback) {
+        boolean inRun =
+                Term.current().map(Term::key).filter(keysOfJobs()::contains).isPresent();
+        CountDownLatch closing = beginToStop(isClosing()); // on this thread, or a run could get to destroy() first
         FutureTask<?> once = new FutureTask<>(callback, null);
         Thread closer = new Thread(
                 () -> {
                     try {
-                        stop();
+                        await(closing);
                     } finally {
                         once.run();
                     }
                 },
                 "highlander-stop");
         closer.start();
-        if (ScheduledRun.isOnThisThread()) {
+        if (inRun) {
             Thread.currentThread().interrupt(); // a run that closes its own application would wait for itself
         }
         try {
-            closer.join(Math.max(1, patienceOfSpring.toMillis()));
+            closer.join(Math.max(1, patience.toMillis()));
         } catch (InterruptedException e) {
             interrupted = Thread.currentThread();
             once.run();
@@ -219,10 +270,31 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     /** Stops all singletons in parallel, because any of them may be slow. */
     @Override
     public void stop() {
+        await(beginToStop(isClosing()));
+    }
+
+    private boolean isClosing() {
+        return context instanceof ConfigurableApplicationContext application && application.isClosed();
+    }
+
+    private Set<Key> keysOfJobs() {
+        return highlander.jobs().stream().map(JobStatus::key).collect(Collectors.toSet());
+    }
+
+    /** A context that merely stops may start again, and nobody would reopen the application's own jobs then. */
+    private CountDownLatch beginToStop(boolean forGood) {
         List<Singleton> latestFirst;
         CountDownLatch alive;
         synchronized (this) {
             latestFirst = new ArrayList<>(open);
+            if (forGood && ownsJobs) {
+                ownsJobs = false;
+                Set<Key> own = keysOfJobs();
+                defined.forEach(singleton -> own.remove(singleton.key()));
+                highlander.singletons().stream()
+                        .filter(each -> own.contains(each.key()))
+                        .forEach(latestFirst::add);
+            }
             open.clear();
             running = false;
             alive = stopped;
@@ -236,6 +308,10 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
             closer.start();
         }
         alive.countDown();
+        return closing;
+    }
+
+    private static void await(CountDownLatch closing) {
         try {
             closing.await();
         } catch (InterruptedException e) {
@@ -246,7 +322,7 @@ public final class SingletonsLifecycle implements SmartLifecycle, SmartInitializ
     /** Stops the singletons too, because Spring 6 destroys beans without a stop when the application's start fails. */
     @Override
     public void destroy() {
-        stop();
+        await(beginToStop(true));
         if (interrupted == Thread.currentThread()) {
             interrupted = null;
             Thread.currentThread().interrupt();

@@ -1,18 +1,30 @@
 package dev.highlander.spring.internal.singleton;
 
+import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
  * Refuses {@link UnguardedCalls} when a bean is created, before Spring calls any of its methods. A loop in an init method would
- * otherwise block the application's start for ever, without a message. Also warns of a singleton that is created too late to be
- * found.
+ * otherwise block the application's start for ever, without a message. Also reports a singleton that can't be found, because
+ * it is created too late or is not a bean.
  */
-public final class UnguardedCallCheck implements MergedBeanDefinitionPostProcessor, BeanFactoryAware {
+public final class UnguardedCallCheck
+        implements MergedBeanDefinitionPostProcessor, BeanFactoryAware, SmartInitializingSingleton {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** The classes of annotated objects that are not beans. */
+    private final Set<Class<?>> strays = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean started;
     private @Nullable ConfigurableListableBeanFactory beans;
 
     @Override
@@ -28,10 +40,36 @@ public final class UnguardedCallCheck implements MergedBeanDefinitionPostProcess
             SingletonAnnotations annotations = SingletonAnnotations.of(beans, name, type);
             annotations.refuseUnguardedCalls();
             if (annotations.areThere()
+                    && beans.containsBean(name)
                     && beans.containsSingleton(SingletonsLifecycle.BEAN)
                     && beans.getSingleton(SingletonsLifecycle.BEAN) instanceof SingletonsLifecycle singletons) {
                 singletons.warnIfUnknown(annotations);
             }
         }
+    }
+
+    /** Spring schedules objects from {@code createBean} and the like, but the search for singletons sees only beans. */
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (beans != null && !beans.containsBean(name)) {
+            Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+            if (SingletonAnnotations.of(beans, name, type).areThere() && strays.add(type) && started && isStray(type)) {
+                LOG.log(Level.WARNING, SingletonProblems.notABean(type).getMessage());
+            }
+        }
+        return bean;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        started = true;
+        strays.stream().filter(this::isStray).findAny().ifPresent(type -> {
+            throw SingletonProblems.notABean(type);
+        });
+    }
+
+    /** A further copy of a bean does no harm, because the bean runs. */
+    private boolean isStray(Class<?> type) {
+        return beans != null && SingletonAnnotations.all(beans).noneMatch(bean -> type.isAssignableFrom(bean.type()));
     }
 }

@@ -1,7 +1,7 @@
 package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.spring.internal.SetupException;
-import dev.highlander.spring.internal.scheduled.Schedule;
+import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -145,7 +145,7 @@ final class UnguardedCalls {
 
     /** An override without its own {@code @Scheduled} would run as a loop, which its author does not expect. */
     private static void refuseLostSchedule(String origin, Method method) {
-        if (Schedule.annotations(method).isEmpty() && annotations(method).isPresent(Scheduled.class)) {
+        if (ScheduledMethod.annotations(method).isEmpty() && annotations(method).isPresent(Scheduled.class)) {
             throw SingletonProblems.lostSchedule(origin, method.getName());
         }
     }

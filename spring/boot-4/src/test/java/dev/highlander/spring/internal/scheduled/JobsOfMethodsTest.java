@@ -1,0 +1,210 @@
+package dev.highlander.spring.internal.scheduled;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.Term;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.Run;
+import dev.highlander.job.Schedule;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.Log;
+import dev.highlander.spring.Ran;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.CronTask;
+
+/** Each schedule of a method is a job, with a stable name and with the meaning that Spring gives it. */
+class JobsOfMethodsTest extends ScheduledFixture {
+    @Test
+    void jobs_are_named_after_their_methods() {
+        application(Names.class)
+                .run(context -> assertThat(jobs(context))
+                        .extracting(JobStatus::name)
+                        .containsExactlyInAnyOrder(
+                                "report",
+                                "report-run",
+                                "report-term",
+                                "twice-2",
+                                "twice-3",
+                                "hidden",
+                                Names.class.getName() + ".hidden"));
+    }
+
+    @Test
+    void spring_may_ask_for_more_than_a_schedule_has() {
+        application(Extremes.class)
+                .run(context -> assertThat(jobs(context))
+                        .extracting(JobStatus::schedule)
+                        .containsExactly("once per term", "delay 1 ms", "rate 1 ms"));
+    }
+
+    @Test
+    void a_cron_expression_keeps_springs_meaning_and_its_zone() {
+        Schedule friday13 = SpringSchedules.of(new CronTask(() -> {}, "0 0 9 13 * FRI"), ZoneId.of("Asia/Tokyo"), true);
+
+        assertThat(friday13.next(Instant.parse("2026-01-01T00:00:00Z")))
+                .contains(Instant.parse("2026-02-13T00:00:00Z"));
+    }
+
+    @Test
+    void spring_skips_a_time_that_a_clock_change_leaves_out_and_repeats_one_that_occurs_twice() {
+        Schedule nightly =
+                SpringSchedules.of(new CronTask(() -> {}, "0 30 2 * * *"), ZoneId.of("Europe/Berlin"), false);
+
+        assertThat(nightly.next(Instant.parse("2026-03-28T01:30:00Z"))).contains(Instant.parse("2026-03-30T00:30:00Z"));
+        assertThat(nightly.next(Instant.parse("2026-10-25T00:30:00Z"))).contains(Instant.parse("2026-10-25T01:30:00Z"));
+    }
+
+    @Test
+    void an_expression_without_a_zone_has_that_of_its_scheduler() {
+        withoutScheduler(Zones.class)
+                .withPropertyValues("zone=Europe/Berlin")
+                .withBean(ThreadPoolTaskScheduler.class, () -> {
+                    ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+                    scheduler.setClock(Clock.system(ZoneId.of("Asia/Tokyo")));
+                    return scheduler;
+                })
+                .run(context -> assertThat(jobs(context))
+                        .extracting(JobStatus::schedule)
+                        .containsExactly("0 0 3 * * * Asia/Tokyo", "0 0 3 * * * Europe/Berlin"));
+    }
+
+    @Test
+    void a_method_with_shedlock_runs_no_late_tick() throws InterruptedException {
+        application(Bridged.class)
+                .run(context -> await().atMost(PATIENCE)
+                        .pollInterval(Duration.ofMillis(10))
+                        .until(() -> !locks.jobRecords().readAll().isEmpty()));
+        Instant stopped = Instant.now();
+        await().atMost(PATIENCE).until(() -> Instant.now().isAfter(stopped.plusMillis(400)));
+
+        application(Bridged.class)
+                .run(context -> await().atMost(PATIENCE)
+                        .until(() -> jobs(context).get(0).next().orElseThrow().isAfter(stopped.plusSeconds(3600))));
+
+        while (!ran.isEmpty()) {
+            assertThat(Instant.parse(ran.next()))
+                    .as("a run in the first term, on a slow machine")
+                    .isBefore(stopped);
+        }
+    }
+
+    @Test
+    void catching_up_without_a_store_is_a_warning() {
+        locks.storeJobRecords(false);
+        try (Log log = Log.of("dev.highlander.job")) {
+            application(CatchesUp.class)
+                    .run(context -> assertThat(log.awaits("has catchUp")).contains("yearly", "not stored"));
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> a_wrong_attribute_fails_the_start() {
+        return Stream.of(
+                refused(Attributes.class, "retries=many", "retries is \"many\""),
+                refused(Attributes.class, "retries=101", "101 retries are out of range"),
+                refused(Attributes.class, "limit=0s", "time limit"),
+                refused(Attributes.class, "anybody=yes", "startedByAnybody is \"yes\""),
+                refused(LimitedLoop.class, "loop", "are for @Scheduled methods"));
+    }
+
+    private DynamicTest refused(Class<?> bean, String property, String message) {
+        return DynamicTest.dynamicTest(
+                property,
+                () -> withoutScheduler(bean)
+                        .withPropertyValues(property)
+                        .run(context -> assertThat(context).getFailure().hasMessageContaining(message)));
+    }
+
+    static class Base {
+        @Scheduled(cron = "@daily")
+        @SuppressWarnings("UnusedMethod")
+        private void hidden() {}
+    }
+
+    @ClusterSingleton("jobs")
+    static class Names extends Base {
+        @Scheduled(cron = "@daily")
+        @SuppressWarnings("UnusedMethod")
+        private void hidden() {}
+
+        @Scheduled(cron = "@daily")
+        void report(Term term) {}
+
+        @Scheduled(cron = "@daily")
+        void report() {}
+
+        @Scheduled(cron = "@daily")
+        void report(Run run) {}
+
+        @Scheduled(cron = "-")
+        @Scheduled(cron = "@weekly")
+        @Scheduled(cron = "@daily")
+        void twice() {}
+    }
+
+    @ClusterSingleton("jobs")
+    static class Extremes {
+        @Scheduled(fixedDelay = Long.MAX_VALUE, initialDelay = Long.MAX_VALUE)
+        void never() {}
+
+        @Scheduled(fixedDelay = 0, initialDelay = 86_400_000)
+        void noDelay() {}
+
+        @Scheduled(fixedRate = 500, initialDelay = 86_400_000_000L, timeUnit = TimeUnit.MICROSECONDS)
+        void tiny() {}
+    }
+
+    @ClusterSingleton("jobs")
+    static class Zones {
+        @Scheduled(cron = "0 0 3 * * *")
+        @Scheduled(cron = "0 0 3 * * *", zone = "${zone}")
+        void nightly() {}
+    }
+
+    /** Has the name of ShedLock's annotation. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface SchedulerLock {}
+
+    record Bridged(Ran ran) {
+        @Scheduled(initialDelay = 300, fixedRate = 86_400_000)
+        @SchedulerLock
+        @ClusterSingleton("jobs")
+        void tick() {
+            ran.tell(Instant.now().toString());
+        }
+    }
+
+    static class CatchesUp {
+        @Scheduled(cron = "@yearly")
+        @ClusterSingleton(value = "jobs", catchUp = true)
+        void yearly() {}
+    }
+
+    static class Attributes {
+        @Scheduled(cron = "@daily")
+        @ClusterSingleton(
+                value = "jobs",
+                retries = "${retries:}",
+                timeLimit = "${limit:}",
+                startedByAnybody = "${anybody:}")
+        void run() {}
+    }
+
+    static class LimitedLoop {
+        @ClusterSingleton(value = "jobs", timeLimit = "1m")
+        void loop() {}
+    }
+}

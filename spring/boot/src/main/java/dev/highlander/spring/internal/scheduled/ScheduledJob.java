@@ -1,0 +1,209 @@
+package dev.highlander.spring.internal.scheduled;
+
+import dev.highlander.Highlander;
+import dev.highlander.Term;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Run;
+import dev.highlander.lock.Key;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.Task;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
+
+/** One schedule of a method: a job for Highlander, and a task that Spring lists. */
+final class ScheduledJob {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    private final ScheduledProcessor processor;
+    private final Highlander highlander;
+    private final Key key;
+    private final String name;
+    private final ScheduledMethod method;
+    private final Scheduled annotation;
+    private final ScheduledTask listed;
+
+    /** Carries a run through Spring's wrapper of the task, which records the outcome. */
+    @SuppressWarnings("ThreadLocalUsage") // a run of one job may call the task of another
+    private final ThreadLocal<Run> entering = new ThreadLocal<>();
+
+    /** The latest error that the scheduler's handler has had. */
+    private volatile @Nullable Throwable handled;
+
+    /** The token of the term in which somebody cancelled the listed task. */
+    private volatile @Nullable Long cancelledIn;
+
+    ScheduledJob(
+            ScheduledProcessor processor,
+            Highlander highlander,
+            Key key,
+            String name,
+            ScheduledMethod method,
+            Scheduled annotation) {
+        this.processor = processor;
+        this.highlander = highlander;
+        this.key = key;
+        this.name = name;
+        this.method = method;
+        this.annotation = annotation;
+        this.listed = ListedTask.of(annotation, method.invocable(), processor::resolve, new Entry(), new NextTick())
+                .orElseThrow(() -> new IllegalStateException("The schedule of " + method + " is off."));
+    }
+
+    /** @throws IllegalStateException if Spring refuses the annotation */
+    static boolean isOn(ScheduledProcessor processor, ScheduledMethod method, Scheduled annotation) {
+        return ListedTask.of(annotation, method.invocable(), processor::resolve, () -> {}, null)
+                .isPresent();
+    }
+
+    ScheduledMethod method() {
+        return method;
+    }
+
+    String scheduler() {
+        return annotation.scheduler();
+    }
+
+    boolean isDelay() {
+        return listed.getTask() instanceof FixedDelayTask;
+    }
+
+    /** The id under which version 0.2.0 records the ticks of a cron schedule. Its zone is the attribute's text, unresolved. */
+    Optional<String> formerId() {
+        return listed.getTask() instanceof CronTask cron
+                ? Optional.of(
+                        (method.invocable().getName() + "() " + cron.getExpression() + " " + annotation.zone()).strip())
+                : Optional.empty();
+    }
+
+    JobSpec spec(SchedulerSettings scheduler, JobSettings settings) {
+        Task task = listed.getTask();
+        String named = task instanceof CronTask ? processor.resolve(annotation.zone()) : "";
+        ZoneId zone = named.isBlank()
+                ? scheduler.zone()
+                : StringUtils.parseTimeZoneString(named).toZoneId();
+        JobSpec spec = JobSpec.of(
+                        name, SpringSchedules.of(task, zone, settings.anewEachTerm()), run -> run(run, scheduler))
+                .threads(scheduler.threads(processor.classLoader()))
+                .errorHandler(this::logUnlessHandled);
+        return settings.others().apply(method.hasShedLock() ? spec.withoutLateTicks() : spec);
+    }
+
+    private void run(Run run, SchedulerSettings scheduler) throws Exception {
+        if (isCancelledIn(run.term()) && !run.isByHand()) {
+            throw handled(new CancellationException());
+        }
+        ScheduledCall call = new ScheduledCall(run, () -> {
+            entering.set(run);
+            listed.getTask().getRunnable().run();
+        });
+        scheduler.run(call);
+        Throwable failure = call.failure().orElse(null);
+        if (failure != null) {
+            Throwable cause = failure instanceof UndeclaredThrowableException ? failure.getCause() : null;
+            ReflectionUtils.rethrowException(handled(cause == null ? failure : cause));
+        }
+    }
+
+    private <T extends Throwable> T handled(T error) {
+        handled = error;
+        return error;
+    }
+
+    private boolean isCancelledIn(Term term) {
+        return Long.valueOf(term.token()).equals(cancelledIn);
+    }
+
+    /** Logs the error of a decorator, of the error handler itself, or of a wait for the scheduler. */
+    @SuppressWarnings("ReferenceEquality")
+    private void logUnlessHandled(Run run, Throwable error) {
+        if (error != handled) {
+            LOG.log(Level.ERROR, method + " failed in its scheduler, for the tick of " + run.tick() + ".", error);
+        }
+        handled = null;
+    }
+
+    /** Returns the task while this instance holds the key. */
+    Optional<ScheduledTask> listed() {
+        return term().map(held -> listed);
+    }
+
+    private Optional<Term> term() {
+        return highlander.singletons().stream()
+                .filter(singleton -> singleton.key().equals(key))
+                .flatMap(singleton -> singleton.term().stream())
+                .findFirst();
+    }
+
+    private void runByHand() {
+        throw new IllegalStateException(method + " is a singleton, so only Highlander runs it.");
+    }
+
+    /** The runnable of the listed task. Anybody can get it from Spring, and run it. */
+    private final class Entry implements Runnable {
+        @Override
+        public void run() {
+            Run run = entering.get();
+            entering.remove();
+            if (run == null) {
+                runByHand();
+            } else {
+                method.call(run, processor.observations());
+            }
+        }
+
+        @Override
+        public String toString() {
+            return method.toString();
+        }
+    }
+
+    /** The future of the listed task. It never completes. */
+    private final class NextTick extends CompletableFuture<Object> implements ScheduledFuture<Object> {
+        @Override
+        public long getDelay(TimeUnit unit) {
+            return highlander.jobs().stream()
+                    .filter(job -> job.key().equals(key) && job.name().equals(name))
+                    .flatMap(job -> job.next().stream())
+                    .map(next -> unit.convert(Duration.between(Instant.now(), next)))
+                    .findFirst()
+                    .orElse(0L);
+        }
+
+        @Override
+        public int compareTo(Delayed other) {
+            return Long.compare(getDelay(TimeUnit.NANOSECONDS), other.getDelay(TimeUnit.NANOSECONDS));
+        }
+
+        @Override
+        public boolean cancel(boolean interrupt) {
+            cancelledIn = term().map(Term::token).orElse(null);
+            LOG.log(
+                    Level.WARNING,
+                    "The task of {0} is cancelled, so its ticks are recorded as failed until the key {1} has a new term. To stop"
+                            + " the job on all instances, pause that key.",
+                    method,
+                    key);
+            return isCancelled();
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return term().filter(ScheduledJob.this::isCancelledIn).isPresent();
+        }
+    }
+}

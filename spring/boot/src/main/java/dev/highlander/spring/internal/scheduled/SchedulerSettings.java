@@ -1,0 +1,185 @@
+package dev.highlander.spring.internal.scheduled;
+
+import java.lang.System.Logger.Level;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.support.TaskUtils;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * The settings of one of the application's schedulers. A run has a thread of its own with these settings, so that it never waits
+ * for the run of another key. Only a scheduler that hides its settings gets the call itself.
+ */
+final class SchedulerSettings {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** The tasks that share a single thread of the scheduler. */
+    private enum InTurn {
+        NONE,
+        DELAYS,
+        ALL
+    }
+
+    private ThreadFactory threads = Executors.defaultThreadFactory();
+    private InTurn inTurn = InTurn.NONE;
+    private TaskDecorator decorator = call -> call;
+    private ErrorHandler errorHandler = TaskUtils.getDefaultErrorHandler(true);
+    private ZoneId zone = ZoneId.systemDefault();
+    private Duration termination = Duration.ZERO;
+    private @Nullable TaskScheduler unreadable;
+
+    private SchedulerSettings() {}
+
+    /** Returns the settings of the thread that Spring uses if the application has no scheduler. */
+    static SchedulerSettings standard() {
+        SchedulerSettings settings = new SchedulerSettings();
+        settings.inTurn = InTurn.ALL;
+        return settings;
+    }
+
+    static SchedulerSettings of(TaskScheduler scheduler) {
+        SchedulerSettings settings = new SchedulerSettings();
+        settings.zone = Optional.ofNullable(scheduler.getClock()) // a mock has no clock
+                .map(Clock::getZone)
+                .orElse(settings.zone);
+        try {
+            settings.termination = terminationOf(scheduler);
+            if (settings.read(scheduler)) {
+                return settings;
+            }
+        } catch (NoSuchFieldException e) {
+            LOG.log(Level.DEBUG, "A setting of the scheduler can't be read.", e);
+        }
+        settings.unreadable = scheduler;
+        return settings;
+    }
+
+    private static Duration terminationOf(TaskScheduler scheduler) throws NoSuchFieldException {
+        if (scheduler instanceof SimpleAsyncTaskScheduler) {
+            return millis(scheduler, "taskTerminationTimeout");
+        }
+        return scheduler instanceof ThreadPoolTaskScheduler
+                        && Fields.read(scheduler, "waitForTasksToCompleteOnShutdown", Boolean.class)
+                                .orElse(false)
+                ? millis(scheduler, "awaitTerminationMillis")
+                : Duration.ZERO;
+    }
+
+    private static Duration millis(TaskScheduler scheduler, String field) throws NoSuchFieldException {
+        return Duration.ofMillis(
+                Math.max(0, Fields.read(scheduler, field, Long.class).orElse(0L)));
+    }
+
+    /** Reads only Spring's own classes, because a subclass or a proxy may do anything with a task. */
+    private boolean read(TaskScheduler scheduler) throws NoSuchFieldException {
+        Class<?> type = scheduler.getClass();
+        boolean known;
+        if (type == SimpleAsyncTaskScheduler.class) {
+            known = readThreads((SimpleAsyncTaskScheduler) scheduler);
+        } else if (type == ThreadPoolTaskScheduler.class) {
+            known = readThreads(((ThreadPoolTaskScheduler) scheduler).getScheduledThreadPoolExecutor());
+        } else {
+            known = type == ConcurrentTaskScheduler.class
+                    && Fields.read(scheduler, "scheduledExecutor", ScheduledExecutorService.class)
+                            .filter(executor -> executor.getClass() == ScheduledThreadPoolExecutor.class)
+                            .map(executor -> readThreads((ScheduledThreadPoolExecutor) executor))
+                            .orElse(false);
+        }
+        if (known) {
+            decorator =
+                    Fields.read(scheduler, "taskDecorator", TaskDecorator.class).orElse(decorator);
+            errorHandler =
+                    Fields.read(scheduler, "errorHandler", ErrorHandler.class).orElse(errorHandler);
+        }
+        return known;
+    }
+
+    private boolean readThreads(ScheduledThreadPoolExecutor pool) {
+        threads = pool.getThreadFactory();
+        inTurn = pool.getCorePoolSize() <= 1 ? InTurn.ALL : InTurn.NONE;
+        return true;
+    }
+
+    private boolean readThreads(SimpleAsyncTaskScheduler scheduler) throws NoSuchFieldException {
+        if (Fields.read(scheduler, "targetTaskExecutor", Executor.class).isPresent()) {
+            return false;
+        }
+        ThreadFactory given = scheduler.getThreadFactory();
+        if (Fields.read(scheduler, "virtualThreadDelegate", Object.class).isPresent()) {
+            threads = new VirtualThreadTaskExecutor(scheduler.getThreadNamePrefix()).getVirtualThreadFactory();
+        } else {
+            threads = given == null ? scheduler::createThread : given;
+        }
+        inTurn = scheduler.getConcurrencyLimit() == 1 ? InTurn.ALL : InTurn.DELAYS;
+        return true;
+    }
+
+    /** Whether the scheduler would run such a task on its single thread. */
+    boolean runsInTurn(boolean isDelay) {
+        return inTurn == InTurn.ALL || (inTurn == InTurn.DELAYS && isDelay);
+    }
+
+    /** The zone of a cron expression that names none. */
+    ZoneId zone() {
+        return zone;
+    }
+
+    /** How long the scheduler awaits its tasks at its end. Zero if that is not set. */
+    Duration termination() {
+        return termination;
+    }
+
+    /** Gives a thread the application's class loader, unless the scheduler's factory has chosen one. */
+    ThreadFactory threads(@Nullable ClassLoader application) {
+        return task -> {
+            Thread thread = threads.newThread(task);
+            if (application != null
+                    && thread.getContextClassLoader() == Thread.currentThread().getContextClassLoader()) {
+                thread.setContextClassLoader(application);
+            }
+            return thread;
+        };
+    }
+
+    /** Runs {@code call} as the scheduler would, and returns when it has ended. */
+    void run(ScheduledCall call) throws InterruptedException {
+        TaskScheduler scheduler = unreadable;
+        if (scheduler == null) {
+            runHere(call);
+            return;
+        }
+        try {
+            if (scheduler.schedule(call, Instant.EPOCH) != null) { // a mock returns null, and runs nothing
+                call.await();
+            }
+        } catch (RejectedExecutionException e) {
+            runHere(call); // Spring shuts a scheduler down before singletons stop, and this tick is already recorded
+        }
+    }
+
+    private void runHere(ScheduledCall call) {
+        try {
+            decorator
+                    .decorate(TaskUtils.decorateTaskWithErrorHandler(call, errorHandler, true))
+                    .run();
+        } finally {
+            call.withdraw();
+        }
+    }
+}

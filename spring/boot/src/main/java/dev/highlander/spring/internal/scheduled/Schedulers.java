@@ -1,0 +1,51 @@
+package dev.highlander.spring.internal.scheduled;
+
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.config.TaskSchedulerRouter;
+
+/** Finds the scheduler of a method as Spring does. It extends the router, because the search is protected. */
+final class Schedulers extends TaskSchedulerRouter {
+    private final TaskScheduler chosen;
+    private final Map<String, SchedulerSettings> byName = new HashMap<>();
+
+    /** Two names may stand for one scheduler, whose single thread they share. */
+    private final IdentityHashMap<TaskScheduler, SchedulerSettings> byScheduler = new IdentityHashMap<>();
+
+    /** {@code chosen} is Spring's router, unless a configurer has set a scheduler. */
+    Schedulers(TaskScheduler chosen, @Nullable BeanFactory beans) {
+        this.chosen = chosen;
+        setBeanFactory(beans);
+    }
+
+    /** {@code name} is empty for the default scheduler. Spring ignores it if a configurer has set a scheduler. */
+    synchronized SchedulerSettings named(String name) {
+        return chosen.getClass() == TaskSchedulerRouter.class
+                ? byName.computeIfAbsent(name, this::find)
+                : settingsOf(chosen);
+    }
+
+    private SchedulerSettings find(String name) {
+        if (!name.isEmpty()) {
+            return settingsOf(determineQualifiedScheduler(name));
+        }
+        TaskScheduler found = determineDefaultScheduler();
+        try {
+            if (Fields.read(this, "localExecutor", Object.class).isPresent()) { // the application has no scheduler
+                destroy();
+                return SchedulerSettings.standard();
+            }
+        } catch (NoSuchFieldException e) {
+            return settingsOf(chosen);
+        }
+        return settingsOf(found);
+    }
+
+    private SchedulerSettings settingsOf(TaskScheduler scheduler) {
+        return byScheduler.computeIfAbsent(scheduler, SchedulerSettings::of);
+    }
+}
