@@ -4,7 +4,9 @@ import dev.highlander.internal.hint.LocationMessage;
 import dev.highlander.internal.hint.Placement;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.internal.job.History;
 import dev.highlander.internal.job.JobsStart;
+import dev.highlander.internal.job.RunNow;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.NodeRuntime;
 import dev.highlander.internal.singleton.OpenSingleton;
@@ -349,7 +351,9 @@ public final class Highlander implements AutoCloseable {
     public Receipt request(Request request) throws InterruptedException {
         Objects.requireNonNull(request, "request");
         refuseIfClosed();
-        return Requester.request(request, locks, asker());
+        return request.action() == Request.Action.RUN_NOW
+                ? RunNow.request(request, locks, runtime.jobs().open(), asker())
+                : Requester.request(request, locks, asker());
     }
 
     private Compliance comply(Request request) throws InterruptedException {
@@ -516,6 +520,21 @@ public final class Highlander implements AutoCloseable {
      */
     public List<JobStatus> jobs() {
         return runtime.jobs().statuses();
+    }
+
+    /**
+     * Reads the status and the latest runs of all jobs of the namespace, also of those that this node does not have. The jobs are
+     * sorted by key and name. Blocks for the store, and for the answers of the nodes that store nothing.
+     *
+     * <p>A record that can't be read is listed with its {@linkplain JobStatus#problem() problem}, under its id if its job is unknown.
+     * Nodes that did not answer are logged as a warning. A program that is not a node uses {@link JobStatus#allOf(String)}.
+     *
+     * @throws LocksUnavailableException if the lock service can't be asked
+     * @throws IllegalStateException if it is closed
+     */
+    public List<JobStatus> history() throws InterruptedException {
+        refuseIfClosed();
+        return History.read(locks, jobs()).jobsWithGapsLogged();
     }
 
     /** Runs {@code child} on one node at a time, under the key that is its id. */

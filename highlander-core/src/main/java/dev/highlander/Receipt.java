@@ -25,7 +25,10 @@ public record Receipt(
     public enum Outcome {
         /** The request has had its effect, or is stored for nodes that are not running. */
         DONE,
-        /** No node, stored term or earlier request has this name. Nothing was changed; {@link Request#force()} would help. */
+        /**
+         * No node, stored term or earlier request has this name, or a run names none of the key's jobs. Nothing was changed.
+         * {@link Request#force()} helps a drain, a pause and their ends.
+         */
         UNKNOWN_NAME,
         /** The request has not had its effect, and waiting will not change that. */
         NOT_DONE,

@@ -1,5 +1,6 @@
 package dev.highlander;
 
+import dev.highlander.internal.job.JobRecord;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Node;
@@ -18,12 +19,15 @@ public final class Request {
         PAUSE,
         RESUME,
         STEP_DOWN,
-        MOVE
+        MOVE,
+        RUN_NOW
     }
 
     private final Action action;
     private final String name;
+    /** The node of a move, or the job to run. */
     private final @Nullable String target;
+
     private final boolean forced;
 
     private Request(Action action, String name, @Nullable String target, boolean forced) {
@@ -97,8 +101,34 @@ public final class Request {
     }
 
     /**
+     * Runs the only job of {@code key} now, on the node that holds the key. The run never overlaps another run of the job, and
+     * replaces no tick. One request starts at most one run. The receipt comes when the holder has accepted it, before the run ends.
+     *
+     * <p>The holder itself may always ask. Another program needs the right to write the records of jobs, unless the job is
+     * {@linkplain dev.highlander.job.JobSpec#startedByAnybody() started by anybody}. If the holder stores no records, a node may ask
+     * that has the job itself and the same login.
+     */
+    public static Request runNow(Key key) {
+        return ofKey(Action.RUN_NOW, key, null);
+    }
+
+    public static Request runNow(String key) {
+        return runNow(Key.of(key));
+    }
+
+    /** Like {@link #runNow(Key)}, for a key with several jobs. */
+    public static Request runNow(Key key, String job) {
+        JobRecord.checkName(Objects.requireNonNull(job, "job"));
+        return ofKey(Action.RUN_NOW, key, job);
+    }
+
+    public static Request runNow(String key, String job) {
+        return runNow(Key.of(key), job);
+    }
+
+    /**
      * Returns a copy that also takes a name that nobody knows, such as a key that is not deployed yet. This changes nothing for a
-     * step-down or a move.
+     * step-down, a move or a run.
      */
     @CheckReturnValue
     public Request force() {
@@ -116,7 +146,12 @@ public final class Request {
 
     /** The node that a move gives the key to. */
     public Optional<String> target() {
-        return Optional.ofNullable(target);
+        return Optional.ofNullable(action == Action.MOVE ? target : null);
+    }
+
+    /** The job to run, if one is named. */
+    public Optional<String> job() {
+        return Optional.ofNullable(action == Action.RUN_NOW ? target : null);
     }
 
     public boolean isForced() {
@@ -126,6 +161,9 @@ public final class Request {
     /** The request as the command line takes it. */
     @Override
     public String toString() {
+        if (action == Action.RUN_NOW) {
+            return "start " + name + (target == null ? "" : " --job " + target);
+        }
         return action.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + name
                 + (target == null ? "" : " --to " + target)
                 + (forced ? " --force" : "");

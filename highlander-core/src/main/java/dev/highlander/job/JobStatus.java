@@ -1,9 +1,16 @@
 package dev.highlander.job;
 
+import dev.highlander.internal.job.History;
+import dev.highlander.internal.job.JobRecord;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.LockServices;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -36,6 +43,27 @@ public record JobStatus(
     public JobStatus {
         history = List.copyOf(history);
         counts = Map.copyOf(counts);
+    }
+
+    /** Reads all jobs of the default namespace. See {@link #allOf(LockSettings)}. */
+    public static List<JobStatus> allOf(String url) throws InterruptedException {
+        return allOf(LockSettings.of(url));
+    }
+
+    /**
+     * Does what {@link dev.highlander.Highlander#history()} does, from a program that is not a node. Blocks.
+     *
+     * @throws IllegalArgumentException if the URL or a setting is wrong
+     * @throws dev.highlander.lock.LocksUnavailableException if the lock service can't be asked
+     */
+    public static List<JobStatus> allOf(LockSettings settings) throws InterruptedException {
+        LockService service = LockServices.of(Context.PLAIN).find(Objects.requireNonNull(settings, "settings"));
+        return History.read(service, service.keyDirectory()).jobsWithGapsLogged();
+    }
+
+    /** Names this job for people: {@code key/name}, or only the name if it equals the key. */
+    public String label() {
+        return JobRecord.label(key, name);
     }
 
     /** The run that has begun and was not seen to end, on any node. */

@@ -18,6 +18,7 @@ import dev.highlander.lock.KeyDirectory.Entry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * @param stored the records in the store
  * @param answers the answers to {@link #questions}
  */
-record Inquiry(Request request, String self, Survey survey, List<SharedRecord> stored, Answers answers) {
+public record Inquiry(Request request, String self, Survey survey, List<SharedRecord> stored, Answers answers) {
     /** The most keys of a node for which a drain looks for a standby. */
     private static final int MOST_KEYS = 20;
 
@@ -71,7 +72,7 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
     }
 
     /** Whether a living node, a stored term or an earlier request has the name. */
-    boolean isKnown() {
+    public boolean isKnown() {
         if (!answers.concerned().isEmpty() || stood()) {
             return true;
         }
@@ -113,7 +114,7 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
     }
 
     /** Returns a question that begins with a blank, or nothing if no other known name is like the request's. */
-    String similar() {
+    public String similar() {
         Set<String> names = names();
         names.remove(request.name());
         return Sentences.similar(
@@ -132,12 +133,33 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
                         + ", so nothing was changed. If it exists, it is down, frozen or reconnecting."
                 : "No node that answers knows the key " + request.name() + ", so nothing was changed.";
         Receipt.Outcome outcome = hasStore || !isNode() ? Receipt.Outcome.UNKNOWN_NAME : Receipt.Outcome.NOT_DONE;
-        List<String> silent = survey.living().stream()
-                .filter(node -> !answers.names().contains(node) && !node.equals(self))
-                .toList();
+        List<String> silent = silent();
         List<String> warnings = Stream.concat(survey.gap().stream(), Sentences.silence(silent).stream())
                 .toList();
         return new Receipt(outcome, message + similar(), warnings, List.of(), List.of(), silent, false);
+    }
+
+    /** The living nodes that did not answer. */
+    public List<String> silent() {
+        return survey.silent(answers, self);
+    }
+
+    /** The node that has the request's key, by its own word or else by that of the lock service. */
+    public Optional<String> holder() {
+        return Stream.concat(
+                        contenders().filter(each -> each.share() == Share.HAS).map(Contends::node),
+                        survey.holders(subject()).stream())
+                .findFirst();
+    }
+
+    /** Says, after a blank, why a node that claims the request's key does not take it; or nothing. */
+    public String hindrance() {
+        return Sentences.hindrance(contenders());
+    }
+
+    private Stream<Contends> contenders() {
+        Key key = Key.parse(request.name()).normal();
+        return answers.contenders().stream().filter(each -> each.key().equals(key));
     }
 
     /** The nodes whose answer to the request is worth a longer wait. */
@@ -156,7 +178,7 @@ record Inquiry(Request request, String self, Survey survey, List<SharedRecord> s
     }
 
     /** Whether the subject stands still already. */
-    boolean stood() {
+    public boolean stood() {
         String id = subject().id();
         return KnownStandstills.in(stored).of(subject()).isPresent()
                 || answers.standstills().stream()

@@ -53,15 +53,6 @@ record MoveVerdict(Inquiry before, MoveMachine machine, boolean stillStops) {
                 : List.of();
     }
 
-    /** Says why the first node that claims the key does not take it. */
-    private String hindrances() {
-        return machine.answers().stream()
-                .filter(each -> !each.hindrance().isEmpty())
-                .findFirst()
-                .map(each -> " " + each.node() + " does not take it. " + each.hindrance())
-                .orElse("");
-    }
-
     private List<String> claimants() {
         return before.survey()
                 .entries(Key.parse(before.request().name()))
@@ -88,7 +79,7 @@ record MoveVerdict(Inquiry before, MoveMachine machine, boolean stillStops) {
             return why == Handover.Outcome.LATE
                     ? "The node that holds the key " + key + " did not answer the request."
                     : "No node " + (silent.isEmpty() ? "" : "that answers ") + "holds the key " + key + "."
-                            + hindrances();
+                            + Sentences.hindrance(machine.answers().stream());
         }
         if (why == Handover.Outcome.LATE) {
             return target + " did not get the key " + key + " within a minute. The status shows who has it.";

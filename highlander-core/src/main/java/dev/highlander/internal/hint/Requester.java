@@ -33,11 +33,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Sends requests to the nodes, and waits for their answers on the calling thread. The caller need not be a node.
@@ -49,7 +52,7 @@ import java.util.function.Function;
 public record Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience) {
     private static final Duration LONGEST = Duration.ofMinutes(1);
 
-    static Requester of(Locks locks, String asker) {
+    public static Requester of(Locks locks, String asker) {
         Messages nodes = Visitors.messages(locks);
         Duration patience = nodes.answerTime().orElse(Duration.ofNanos(MoveMachine.ANSWER_NANOS));
         return new Requester(nodes, locks.notes(), asker, locks.node().name(), patience);
@@ -59,11 +62,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
     public static Receipt request(Request request, Locks locks, String asker) throws InterruptedException {
         Requester requester = of(locks, asker);
         Visitors.firstCondition(locks);
-        return requester.request(request, survey(locks.keyDirectory()));
-    }
-
-    private static Survey survey(Optional<KeyDirectory> directory) throws InterruptedException {
-        return directory.isPresent() ? Survey.attempt(directory.get()) : Survey.NONE;
+        return requester.request(request, Survey.of(locks));
     }
 
     /** Like {@link #request(Request, Locks, String)}, with the result and the exception that 0.2.0 has released. */
@@ -75,7 +74,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
 
     public Compliance comply(Request request, Optional<KeyDirectory> directory) throws InterruptedException {
         try {
-            Receipt receipt = request(request, survey(directory));
+            Receipt receipt = request(request, Survey.of(directory));
             return new Compliance(receipt.nodes(), receipt.busy(), receipt.lasting());
         } catch (LocksUnavailableException e) {
             throw new IllegalStateException(e.getMessage(), e);
@@ -91,7 +90,13 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
         return switch (request.action()) {
             case DRAIN, UNDRAIN, PAUSE, RESUME -> change(request, survey);
             case STEP_DOWN, MOVE -> handOver(request, survey);
+            case RUN_NOW -> throw new IllegalArgumentException("The jobs send this request themselves.");
         };
+    }
+
+    /** Asks the nodes about the key or node of {@code request}, and changes nothing. */
+    public Inquiry inquire(Request request, Survey survey) throws InterruptedException {
+        return inquire(request, survey, Map.of());
     }
 
     private Inquiry inquire(Request request, Survey survey, Map<String, String> stored) throws InterruptedException {
@@ -104,7 +109,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
     }
 
     private Receipt handOver(Request request, Survey survey) throws InterruptedException {
-        Inquiry before = inquire(request, survey, Map.of());
+        Inquiry before = inquire(request, survey);
         Key key = Key.parse(request.name());
         MoveMachine machine = handOver(nodes, key, request.target(), asker, LONGEST);
         if (!machine.isConnected()) {
@@ -191,6 +196,44 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
         }
     }
 
+    /**
+     * The result of {@link #poll}.
+     *
+     * @param texts all texts that arrived meanwhile, the oldest first
+     * @param silent the living nodes that did not answer
+     */
+    public record Poll(List<String> texts, List<String> silent) {}
+
+    /**
+     * Sends each of {@code questions} as a text, and then calls the roll. A node that answers questions at once has done so when it
+     * answers the roll.
+     *
+     * @param key the key whose holder is worth a longer wait
+     * @throws LocksUnavailableException if no node can be asked
+     */
+    public Poll poll(List<String> questions, Survey survey, Optional<Key> key) throws InterruptedException {
+        Queue<String> heard = new ConcurrentLinkedQueue<>();
+        Subscription subscription = nodes.listen(heard::add);
+        try {
+            List<String> awaited = key.stream()
+                    .flatMap(each -> survey.holders(new Subject(Standstill.Kind.KEY, each.toString())).stream())
+                    .toList();
+            Answers answers = run(
+                    nodes,
+                    rollCall(Optional.empty(), List.of(), survey, awaited, false),
+                    List::of,
+                    roll -> roll.isEmpty()
+                            ? roll
+                            : Stream.concat(questions.stream(), roll.stream()).toList());
+            if (answers.cutOff()) {
+                throw new LocksUnavailableException(Sentences.CUT_OFF, null);
+            }
+            return new Poll(List.copyOf(heard), survey.silent(answers, self));
+        } finally {
+            subscription.close();
+        }
+    }
+
     /** Runs a {@link RollCall}. */
     Answers call(
             Optional<Subject> subject,
@@ -199,11 +242,19 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
             Collection<String> awaited,
             boolean waitsForStops)
             throws InterruptedException {
+        return run(nodes, rollCall(subject, preamble, survey, awaited, waitsForStops), List::of, texts -> texts);
+    }
+
+    private RollCall rollCall(
+            Optional<Subject> subject,
+            List<String> preamble,
+            Survey survey,
+            Collection<String> awaited,
+            boolean waitsForStops) {
         long now = Time.system().nanos();
         Roll roll = new Roll(UUID.randomUUID().toString(), subject);
-        RollCall call = new RollCall(
+        return new RollCall(
                 roll, preamble, survey.roster().connected(), awaited, waitsForStops, patience.toNanos(), now);
-        return run(nodes, call, List::of, texts -> texts);
     }
 
     /** Asks the holder of {@code key} to leave it to others for a minute. Returns when the holder answers, before its child has stopped. */

@@ -1,14 +1,16 @@
 package dev.highlander.internal.hint;
 
+import dev.highlander.internal.hint.MoveMessage.Contends;
 import dev.highlander.internal.hint.StandstillMessage.Here;
 import dev.highlander.spi.SpellingSuggestion;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The phrases that receipts and the status have in common. */
-final class Sentences {
+public final class Sentences {
     static final String CUT_OFF =
             "This program does not hear its own messages, so no node can answer it. Check its connection to the lock service.";
 
@@ -17,7 +19,7 @@ final class Sentences {
 
     private Sentences() {}
 
-    static String list(Collection<String> names) {
+    public static String list(Collection<String> names) {
         List<String> all = names.stream().distinct().sorted().toList();
         return all.size() <= MOST_NAMED
                 ? String.join(", ", all)
@@ -25,7 +27,7 @@ final class Sentences {
     }
 
     /** Returns a question that begins with a blank, or nothing if no known name is like {@code name}. */
-    static String similar(String name, Collection<String> known) {
+    public static String similar(String name, Collection<String> known) {
         List<String> near = known.stream()
                 .filter(each -> SpellingSuggestion.of(name, List.of(each)).isPresent()
                         || each.equalsIgnoreCase(name)
@@ -59,7 +61,16 @@ final class Sentences {
                 .toList();
     }
 
-    static Optional<String> silence(List<String> nodes) {
+    /** Says, after a blank, why the first of these nodes does not take its key; or nothing. */
+    static String hindrance(Stream<Contends> contenders) {
+        return contenders
+                .filter(each -> !each.hindrance().isEmpty())
+                .findFirst()
+                .map(each -> " " + each.node() + " does not take it. " + each.hindrance())
+                .orElse("");
+    }
+
+    public static Optional<String> silence(List<String> nodes) {
         return nodes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

@@ -101,10 +101,7 @@ public final class StatusReader {
         if (answers.cutOff()) {
             throw new LocksUnavailableException(Sentences.CUT_OFF, null);
         }
-        List<String> silent = survey.living().stream()
-                .filter(node ->
-                        !node.equals(requester.self()) && !answers.names().contains(node))
-                .toList();
+        List<String> silent = survey.silent(answers, requester.self());
         Sentences.silence(silent).ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
         gaps.addAll(Sentences.troubles(answers.nodes()));
         answers.standstills().stream()

@@ -7,6 +7,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.Roster;
+import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,16 @@ public record Survey(KeyDirectory directory, List<Entry> keys, Roster roster, Op
         }
     }
 
-    /** Like {@link #of}, but a failure becomes the {@link #gap}. A request needs no directory to have its effect. */
+    /** Surveys for a node. A failure becomes the {@link #gap}. */
+    public static Survey of(Locks locks) throws InterruptedException {
+        return of(locks.keyDirectory());
+    }
+
+    static Survey of(Optional<KeyDirectory> directory) throws InterruptedException {
+        return directory.isPresent() ? attempt(directory.get()) : NONE;
+    }
+
+    /** Like {@link #of(KeyDirectory)}, but a failure becomes the {@link #gap}. A request needs no directory to have its effect. */
     static Survey attempt(KeyDirectory directory) throws InterruptedException {
         try {
             return of(directory);
@@ -93,6 +103,13 @@ public record Survey(KeyDirectory directory, List<Entry> keys, Roster roster, Op
                         roster.connected().orElse(List.of()).stream(),
                         keys.stream().flatMap(Survey::claimants))
                 .distinct()
+                .toList();
+    }
+
+    /** The living nodes that did not answer a roll call of {@code self}. */
+    List<String> silent(RollCall.Answers answers, String self) {
+        return living().stream()
+                .filter(node -> !node.equals(self) && !answers.names().contains(node))
                 .toList();
     }
 

@@ -29,6 +29,8 @@ final class JobBook {
     /** The first word of a question to other nodes. An id and the stamp that the asker has follow, or a star for all records. */
     static final String ASK = "job-ask";
 
+    static final String ASK_ALL = ASK + " *";
+
     private static final long RETRY_NANOS = 500_000_000L;
     private static final long ABSENT_FOR_NANOS = 10_000_000_000L;
 

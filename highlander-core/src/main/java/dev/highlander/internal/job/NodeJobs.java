@@ -7,6 +7,7 @@ import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.Messages;
 import dev.highlander.lock.Subscription;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
@@ -33,6 +34,7 @@ public final class NodeJobs {
     private static final long REMINDER_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final Locks locks;
+    private volatile List<OpenJob> open = List.of();
 
     // Guarded by this.
     private final Map<String, List<OpenJob>> byId = new HashMap<>();
@@ -59,6 +61,7 @@ public final class NodeJobs {
         watch = present;
         jobs.forEach(
                 job -> byId.computeIfAbsent(job.id(), any -> new ArrayList<>()).add(job));
+        listOpen();
         present.agenda.execute(() -> present.opened(jobs));
         return new JobsStart(recipe.specs(), jobs);
     }
@@ -68,14 +71,20 @@ public final class NodeJobs {
         for (OpenJob job : recipe.open()) {
             byId.computeIfPresent(job.id(), (id, jobs) -> jobs.remove(job) && jobs.isEmpty() ? null : jobs);
         }
+        listOpen();
         if (byId.isEmpty() && watch != null) {
             watch.close();
             watch = null;
         }
     }
 
-    public synchronized List<OpenJob> open() {
-        return byId.values().stream().flatMap(List::stream).toList();
+    private void listOpen() {
+        open = byId.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Takes no lock, so the thread of the lock service may call this. */
+    public List<OpenJob> open() {
+        return open;
     }
 
     private synchronized List<OpenJob> withId(String id) {
@@ -95,13 +104,14 @@ public final class NodeJobs {
         private final Agenda agenda =
                 locks.time().agenda("highlander-jobs " + locks.node().name());
         private final JobBook book = new JobBook(locks, agenda);
+        private final RunNowHandler requests = new RunNowHandler(book, NodeJobs.this::open);
         private final List<Subscription> subscriptions = new ArrayList<>();
         private final Map<String, Long> remindAt = new HashMap<>();
         private boolean reached;
         private boolean reading;
 
         Watch() {
-            locks.messages().ifPresent(nodes -> subscriptions.add(nodes.listen(this::arrived)));
+            locks.messages().ifPresent(nodes -> subscriptions.add(nodes.listen(text -> arrived(nodes, text))));
             subscriptions.add(locks.listen(condition -> agenda.execute(() -> become(condition))));
             agenda.execute(() -> {
                 become(locks.condition());
@@ -175,13 +185,17 @@ public final class NodeJobs {
         }
 
         /** Called on the thread of the lock service. */
-        private void arrived(String text) {
+        private void arrived(Messages nodes, String text) {
             if (JobRecord.isOne(text)) {
                 agenda.execute(() -> JobRecord.parse(text)
                         .ifPresent(record ->
                                 withId(record.id()).forEach(job -> job.hear(SharedRecord.of(job.id(), text), record))));
+            } else if (text.equals(JobBook.ASK_ALL)) { // at once, because the asker stops listening after its roll call
+                MessageCodec.read(text, this::answers).forEach(book::send);
             } else if (text.startsWith(JobBook.ASK + " ")) {
                 agenda.execute(() -> MessageCodec.read(text, this::answers).forEach(book::send));
+            } else if (text.startsWith("job-")) {
+                requests.hear(nodes, text);
             }
         }
 

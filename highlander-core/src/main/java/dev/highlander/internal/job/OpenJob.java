@@ -41,7 +41,7 @@ public final class OpenJob {
 
     private volatile boolean isStale = true;
     private volatile boolean isDamaged;
-    private @Nullable SharedRecord told;
+    private volatile @Nullable SharedRecord told;
     private boolean isEchoed = true;
     private boolean isWarned;
     private @Nullable JobRecord remembered;
@@ -238,7 +238,7 @@ public final class OpenJob {
     }
 
     void hear(SharedRecord text, JobRecord record) {
-        if (told != null && told.stamp().isAfter(text.stamp())) {
+        if (told().filter(known -> known.stamp().isAfter(text.stamp())).isPresent()) {
             return;
         }
         told = text;

@@ -2,6 +2,7 @@ package dev.highlander.internal.hint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.job.RunNowMessage;
 import dev.highlander.internal.shared.GossipMessage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ class PromisedTextsTest {
         assertRecorded(StandstillMessage.class, "standstills.txt", StandstillMessage::parse);
         assertRecorded(GossipMessage.class, "gossip.txt", GossipMessage::parse);
         assertRecorded(PlacementMessage.class, "placements.txt", PlacementMessage::parse);
+        assertRecorded(RunNowMessage.class, "run-now.txt", RunNowMessage::parse);
     }
 
     private static <M> void assertRecorded(Class<M> type, String name, Function<String, List<M>> parser)

@@ -4,7 +4,9 @@ import dev.highlander.cluster.ClusterBuilder;
 import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.cluster.ConflictResolver;
 import dev.highlander.cluster.Detection;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** One peer cluster. */
@@ -140,6 +143,15 @@ final class ClusterService implements LockService {
     @Override
     public Optional<Map<String, String>> notes() {
         return Optional.empty();
+    }
+
+    /** The default would join the cluster. */
+    @Override
+    public <T> T visitJobRecords(Function<JobRecords, T> work) {
+        return work.apply(JobRecords.none(new Problem(
+                "JOBS_NOT_STORED",
+                "A peer cluster stores nothing.",
+                "Keep the keys in a database to store the records of jobs.")));
     }
 
     @Override

@@ -1,0 +1,149 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.internal.hint.Requester;
+import dev.highlander.internal.hint.Sentences;
+import dev.highlander.internal.hint.Survey;
+import dev.highlander.internal.job.RunNowMessage.Find;
+import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Node;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.Visitors;
+import dev.highlander.supervisor.CheckReturnValue;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The jobs of a whole namespace, read from the store and from the nodes that store nothing. Reading blocks, and throws
+ * {@link LocksUnavailableException} if the store fails, or if there is none and the nodes can't be asked.
+ *
+ * @param stored whether a store was read
+ * @param unasked says which setting would store records, if there is no store because nobody has asked for one
+ * @param gaps sentences that say why jobs may be missing
+ */
+public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> unasked, List<String> gaps) {
+    private static final System.Logger LOG = System.getLogger("dev.highlander");
+
+    /** Reads for a visitor. */
+    public static History read(LockService service, KeyDirectory directory) throws InterruptedException {
+        Reader reader = new Reader(service::visitJobRecords);
+        if (reader.unstored.isPresent() || !service.guardsTextsLikeNotes()) {
+            reader.askNodes(() -> {
+                Survey survey = Survey.of(directory);
+                return service.visit((nodes, notes, patience) ->
+                        reader.poll(new Requester(nodes, notes, "", Node.here().name(), patience), survey));
+            });
+        }
+        return reader.history(Time.system());
+    }
+
+    /** Reads only the store, which takes no wait for nodes. */
+    public static History readStored(LockService service) throws InterruptedException {
+        return new Reader(service::visitJobRecords).history(Time.system());
+    }
+
+    /** Reads for a node. {@code own} are the jobs that it has open; it knows more of them than their records say. */
+    public static History read(Locks locks, List<JobStatus> own) throws InterruptedException {
+        Visitors.firstCondition(locks);
+        Reader reader = new Reader(RecordAccess.of(locks));
+        reader.askNodes(() -> reader.poll(Requester.of(locks, ""), Survey.of(locks)));
+        reader.known.own(own);
+        return reader.history(locks.time());
+    }
+
+    /** Selects jobs by key and by name. A damaged record among the others becomes a gap, because it may be a wanted job's. */
+    @CheckReturnValue
+    public History only(Optional<Key> key, Optional<Key> name) {
+        List<JobStatus> wanted = new ArrayList<>();
+        List<String> more = new ArrayList<>(gaps);
+        for (JobStatus job : jobs) {
+            if (matches(key, job.key()) && matches(name, Key.of(job.name()))) {
+                wanted.add(job);
+            } else {
+                job.problem().filter(KnownJobs::isDamage).ifPresent(more::add);
+            }
+        }
+        return new History(wanted, stored, unasked, more);
+    }
+
+    private static boolean matches(Optional<Key> wanted, Key given) {
+        return wanted.isEmpty() || wanted.get().normal().equals(given.normal());
+    }
+
+    /** Logs the gaps, for a caller that gets only the jobs. */
+    public List<JobStatus> jobsWithGapsLogged() {
+        gaps.forEach(gap -> LOG.log(Level.WARNING, "The history of jobs is incomplete. " + gap));
+        return jobs;
+    }
+
+    private interface Asking {
+        /** Returns the nodes that did not answer. */
+        List<String> ask() throws InterruptedException;
+    }
+
+    private static final class Reader {
+        final KnownJobs known = new KnownJobs();
+        final List<String> gaps = new ArrayList<>();
+        final Optional<Problem> unstored;
+
+        Reader(RecordAccess store) throws InterruptedException {
+            unstored = store.use(records -> {
+                Optional<Problem> absence = records.absence();
+                if (absence.isEmpty()) {
+                    records.readAll().forEach(known::stored);
+                }
+                return absence;
+            });
+            unstored.filter(JobLog::isUnwanted).ifPresent(why -> gaps.add("The stored jobs can't be read. " + why));
+        }
+
+        void askNodes(Asking asking) throws InterruptedException {
+            try {
+                List<String> silent = asking.ask();
+                if (unstored.isPresent()) {
+                    Sentences.silence(silent).ifPresent(gaps::add);
+                }
+            } catch (UnsupportedOperationException e) {
+                if (unstored.isPresent()) {
+                    gaps.add(
+                            "This lock service stores no records and carries no messages, so other nodes can't be asked.");
+                }
+            } catch (LocksUnavailableException e) {
+                if (unstored.isPresent()) {
+                    throw e;
+                }
+                gaps.add("Nodes that store no records can't be asked. " + e.getMessage());
+            }
+        }
+
+        List<String> poll(Requester requester, Survey survey) throws InterruptedException {
+            String call = UUID.randomUUID().toString();
+            List<String> questions = new ArrayList<>(List.of(JobBook.ASK_ALL));
+            // Other nodes may have a store that this reader can't see. Their jobs must not just be missing.
+            unstored.ifPresent(why -> questions.add(RunNowMessage.write(new Find(call, Optional.empty()))));
+            Requester.Poll poll = requester.poll(questions, survey, Optional.empty());
+            poll.texts().forEach(known::heard);
+            for (Offer offer : Offer.in(poll.texts(), call)) {
+                known.offered(offer, unstored.map(Problem::toString).orElse(""));
+            }
+            return poll.silent();
+        }
+
+        History history(Time time) {
+            return new History(
+                    known.all(time.instant().toEpochMilli()),
+                    unstored.isEmpty(),
+                    unstored.filter(why -> !JobLog.isUnwanted(why)),
+                    List.copyOf(gaps));
+        }
+    }
+}

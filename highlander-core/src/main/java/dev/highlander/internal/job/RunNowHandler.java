@@ -1,0 +1,222 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.internal.job.RunNowMessage.Answer;
+import dev.highlander.internal.job.RunNowMessage.Echo;
+import dev.highlander.internal.job.RunNowMessage.Find;
+import dev.highlander.internal.job.RunNowMessage.Kept;
+import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.RunNowMessage.Proof;
+import dev.highlander.internal.job.RunNowMessage.Start;
+import dev.highlander.internal.job.RunNowMessage.Ticket;
+import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.RecordStore;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers {@link RunNow}, checks the asker's right, and runs the job.
+ *
+ * <p>A request starts at most one run. It carries a ticket of one handler, so a later holder ignores it. That handler remembers the
+ * request for longer than the ticket is valid, and answers a repeated text as it did the first.
+ */
+final class RunNowHandler {
+    static final long TICKET_NANOS = 30_000_000_000L;
+
+    private static final System.Logger LOG = System.getLogger("dev.highlander.requests");
+    private static final int MOST_REMEMBERED = 1000;
+
+    private final String id = UUID.randomUUID().toString();
+    private final JobBook book;
+    private final Supplier<List<OpenJob>> jobs;
+    /** The requests that wait for this node's own login, by their secrets. */
+    private final Map<String, Call> awaitingEcho = new ConcurrentHashMap<>();
+    /** Used on the agenda of the jobs. */
+    private final Map<String, Call> calls = new HashMap<>();
+
+    /** {@code jobs} returns the open jobs, without waiting for a lock. */
+    RunNowHandler(JobBook book, Supplier<List<OpenJob>> jobs) {
+        this.book = book;
+        this.jobs = jobs;
+    }
+
+    /** Runs on the thread of the lock service. Offers are sent at once, so that they precede the answer to a roll call. */
+    void hear(Messages nodes, String text) {
+        for (RunNowMessage message : RunNowMessage.parse(text)) {
+            if (message instanceof Find find) {
+                book.send(MessageCodec.texts(jobs.get().stream()
+                        .filter(job -> find.key().map(key -> isCalled(job, key)).orElse(true))
+                        .map(job -> RunNowMessage.write(offer(find.call(), job)))
+                        .toList()));
+            } else if (message instanceof Start start
+                    && start.ticket().handler().equals(id)) {
+                Call call = new Call(start, nodes.sender());
+                book.agenda().execute(() -> take(call));
+            } else if (message instanceof Echo echo) {
+                Call call = awaitingEcho.remove(echo.secret());
+                if (call != null) {
+                    onAgenda(nodes.sender(), own -> onAgenda(call.login, asker -> call.compare(own, asker)));
+                }
+            } else if (message instanceof Answer answer && answer.verdict().isAccepted()) {
+                matching(answer.key(), answer.job()).forEach(OpenJob::refresh);
+            }
+        }
+    }
+
+    private static boolean isCalled(OpenJob job, Key key) {
+        return RunNow.isSame(job.key(), key) || RunNow.isSame(Key.of(job.spec().name()), key);
+    }
+
+    private Offer offer(String call, OpenJob job) {
+        Kept kept = book.isStored() ? Kept.STORED : job.told().isPresent() ? Kept.TOLD : Kept.NOT_YET;
+        String node = book.locks().node().name();
+        return new Offer(
+                call, new Ticket(id, now()), node, job.key(), job.spec().name(), job.isHere(), kept);
+    }
+
+    private List<OpenJob> matching(Key key, String name) {
+        String wanted = JobRecord.idOf(key, name);
+        return jobs.get().stream().filter(job -> job.id().equals(wanted)).toList();
+    }
+
+    private long now() {
+        return book.locks().time().nanos();
+    }
+
+    private <T> void onAgenda(CompletionStage<T> stage, Consumer<T> then) {
+        stage.thenAcceptAsync(then, book.agenda()::execute);
+    }
+
+    private void take(Call call) {
+        Call earlier = calls.get(call.start.call());
+        if (earlier != null) {
+            earlier.sendAnswer();
+        } else if (calls.size() < MOST_REMEMBERED) {
+            calls.put(call.start.call(), call);
+            book.agenda().at(Time.plus(now(), 2 * TICKET_NANOS), () -> {
+                calls.remove(call.start.call());
+                awaitingEcho.remove(call.secret);
+            });
+            call.begin();
+        }
+    }
+
+    /** One request. Its methods run on the agenda of the jobs, except {@link #consume}. */
+    private final class Call {
+        final Start start;
+        final CompletionStage<Optional<String>> login;
+        final String secret = UUID.randomUUID().toString();
+        private @Nullable Answer answer;
+
+        Call(Start start, CompletionStage<Optional<String>> login) {
+            this.start = start;
+            this.login = login;
+        }
+
+        void begin() {
+            ifStillPossible(job -> {
+                if (start.proof() != Proof.RECORD && job.spec().isStartedByAnybody() && !job.obeysOnlyStored()) {
+                    run();
+                } else {
+                    book.attempt(
+                            false,
+                            this::consume,
+                            refusal -> refusal.ifPresentOrElse(why -> withoutRecord(job, why), this::run),
+                            () -> decide(
+                                    answer(Verdict.STORE_FAILED, book.problem().orElse(""))));
+                }
+            });
+        }
+
+        /** Removes the stored request. Returns why that was not possible. */
+        private Optional<Answer> consume(JobRecords store) {
+            if (!book.isStoredNow()) {
+                return Optional.of(answer(Verdict.NOT_FOR_ANYBODY, ""));
+            }
+            if (start.proof() != Proof.RECORD) {
+                return Optional.of(answer(Verdict.NEEDS_RECORD, ""));
+            }
+            try {
+                return store.replace(start.recordId(), RunNowMessage.write(start), "")
+                        ? Optional.empty()
+                        : Optional.of(answer(Verdict.RECORD_NOT_FOUND, ""));
+            } catch (RuntimeException e) { // the records of the jobs may still work, so this is not their problem
+                return Optional.of(answer(Verdict.STORE_FAILED, RecordStore.describe(e)));
+            }
+        }
+
+        private void withoutRecord(OpenJob job, Answer refusal) {
+            boolean hasNoStore = refusal.verdict() == Verdict.NOT_FOR_ANYBODY;
+            if (hasNoStore && job.obeysOnlyStored()) {
+                decide(answer(Verdict.ONLY_STORED, ""));
+            } else if (hasNoStore && start.proof() == Proof.JOB) {
+                awaitingEcho.put(secret, this);
+                book.send(List.of(RunNowMessage.write(new Echo(secret))));
+            } else {
+                decide(refusal);
+            }
+        }
+
+        /** Both logins are empty if the lock service has none. An asker that has hung up has none either, and is refused. */
+        void compare(Optional<String> own, Optional<String> asker) {
+            if (own.equals(asker)) {
+                run();
+            } else {
+                decide(answer(Verdict.OTHER_LOGIN, ""));
+            }
+        }
+
+        private void run() {
+            ifStillPossible(job -> onAgenda(job.runNow(start.asker()), how -> decide(answer(Verdict.of(how), ""))));
+        }
+
+        private void ifStillPossible(Consumer<OpenJob> next) {
+            long now = now();
+            long issued = start.ticket().issued();
+            if (issued > now || issued < now - TICKET_NANOS) {
+                decide(answer(Verdict.EXPIRED, ""));
+            } else {
+                matching(start.key(), start.job()).stream()
+                        .filter(OpenJob::isHere)
+                        .findFirst()
+                        .ifPresentOrElse(next, () -> decide(answer(Verdict.NOT_HERE, "")));
+            }
+        }
+
+        private Answer answer(Verdict verdict, String detail) {
+            return new Answer(start.call(), start.key(), start.job(), verdict, MessageCodec.fitted(detail));
+        }
+
+        private void decide(Answer decision) {
+            answer = decision;
+            sendAnswer();
+            String line =
+                    start.asker() + " asked to run the job " + JobRecord.label(start.key(), start.job()) + " now; "
+                            + (decision.verdict().isAccepted() ? "accepted" : "refused [" + decision.verdict() + "]");
+            onAgenda(
+                    login,
+                    sender -> LOG.log(
+                            Level.INFO,
+                            line + sender.map(known -> "; sent by " + known).orElse("")));
+        }
+
+        void sendAnswer() {
+            if (answer != null) {
+                book.send(List.of(RunNowMessage.write(answer)));
+            }
+        }
+    }
+}

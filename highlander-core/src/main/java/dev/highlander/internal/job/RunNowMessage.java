@@ -1,0 +1,198 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.lock.Key;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messages that run a job by hand, in the format of {@link MessageCodec}. The names of enum constants are part of the format.
+ * {@code call} identifies one request.
+ */
+public sealed interface RunNowMessage {
+    /** Asks for the jobs that have {@code key} as their key or as their name; without a key, for all jobs. */
+    record Find(String call, Optional<Key> key) implements RunNowMessage {}
+
+    /**
+     * Addresses one process for a short time. Only that process can tell the age, so no clocks are compared.
+     *
+     * @param issued the time by the monotonic clock of {@code handler}
+     */
+    record Ticket(String handler, long issued) {}
+
+    /** Where a node has the record of a job. */
+    enum Kept {
+        STORED,
+        /** The node tells the record to those who ask. */
+        TOLD,
+        NOT_YET
+    }
+
+    /**
+     * One job of one node, as an answer to {@link Find}.
+     *
+     * @param here whether this node runs the job now
+     */
+    record Offer(String call, Ticket ticket, String node, Key key, String job, boolean here, Kept kept)
+            implements RunNowMessage {
+        public Offer {
+            MessageCodec.check(node);
+            JobRecord.checkName(job);
+        }
+
+        /** Returns the answers to {@code call} in {@code texts}, the oldest first. */
+        static List<Offer> in(List<String> texts, String call) {
+            return texts.stream()
+                    .flatMap(text -> parse(text).stream())
+                    .flatMap(each -> each instanceof Offer offer ? Stream.of(offer) : Stream.empty())
+                    .filter(offer -> offer.call.equals(call))
+                    .toList();
+        }
+    }
+
+    /** The reason that an asker gives for its right. */
+    enum Proof {
+        /** The asker has stored this very message. */
+        RECORD,
+        /** The asker says that it has the job itself. */
+        JOB,
+        NONE
+    }
+
+    /** Asks the issuer of {@code ticket} to run a job. {@code asker} is for its log and the history. */
+    record Start(String call, Ticket ticket, Key key, String job, Proof proof, String asker) implements RunNowMessage {
+        public Start {
+            JobRecord.checkName(job);
+            MessageCodec.check(asker);
+        }
+
+        /** The id under which this request is stored. A job has one, so requests never pile up. */
+        String recordId() {
+            return SharedRecord.nameOf("job-start " + JobRecord.idOf(key, job));
+        }
+    }
+
+    /** The holder's decision. */
+    enum Verdict {
+        BEGINS,
+        WAITS,
+        ALREADY_WAITS,
+        NOT_HERE,
+        EXPIRED,
+        /** The holder has a store, and the asker has stored nothing. */
+        NEEDS_RECORD,
+        /** The store has no such request, or a later one. */
+        RECORD_NOT_FOUND,
+        STORE_FAILED,
+        ONLY_STORED,
+        /** The holder has no store, and the asker does not have the job. */
+        NOT_FOR_ANYBODY,
+        OTHER_LOGIN;
+
+        static Verdict of(ByHand answer) {
+            return switch (answer) {
+                case BEGINS -> BEGINS;
+                case WAITS -> WAITS;
+                case ALREADY_WAITS -> ALREADY_WAITS;
+                case NOT_HERE -> NOT_HERE;
+            };
+        }
+
+        boolean isAccepted() {
+            return this == BEGINS || this == WAITS || this == ALREADY_WAITS;
+        }
+    }
+
+    /** The answer to {@link Start}. {@code detail} is a sentence for people, or empty. */
+    record Answer(String call, Key key, String job, Verdict verdict, String detail) implements RunNowMessage {
+        public Answer {
+            JobRecord.checkName(job);
+            MessageCodec.check(detail);
+        }
+    }
+
+    /** A node sends this to itself, to learn its own login. Nobody else knows {@code secret} before it has arrived. */
+    record Echo(String secret) implements RunNowMessage {}
+
+    static String write(RunNowMessage message) {
+        if (message instanceof Find find) {
+            return find.key
+                    .map(key -> MessageCodec.message("job-find", find.call, key.toString()))
+                    .orElseGet(() -> MessageCodec.message("job-list", find.call));
+        }
+        if (message instanceof Offer offer) {
+            return MessageCodec.message(
+                    "job-offer",
+                    offer.call,
+                    offer.ticket.handler,
+                    Long.toString(offer.ticket.issued),
+                    offer.node,
+                    offer.key.toString(),
+                    offer.job,
+                    offer.here ? "here" : "away",
+                    word(offer.kept));
+        }
+        if (message instanceof Start start) {
+            return MessageCodec.message(
+                    "job-start",
+                    start.call,
+                    start.ticket.handler,
+                    Long.toString(start.ticket.issued),
+                    start.key.toString(),
+                    start.job,
+                    word(start.proof),
+                    start.asker);
+        }
+        if (message instanceof Answer answer) {
+            return MessageCodec.message(
+                    "job-answer", answer.call, answer.key.toString(), answer.job, word(answer.verdict), answer.detail);
+        }
+        return MessageCodec.message("job-echo", ((Echo) message).secret);
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
+    static List<RunNowMessage> parse(String text) {
+        return MessageCodec.read(text, RunNowMessage::parse);
+    }
+
+    private static @Nullable RunNowMessage parse(String[] words) {
+        return switch (words[0]) {
+            case "job-find" -> new Find(words[1], Optional.of(Key.parse(words[2])));
+            case "job-list" -> new Find(words[1], Optional.empty());
+            case "job-offer" ->
+                new Offer(
+                        words[1],
+                        new Ticket(words[2], Long.parseLong(words[3])),
+                        words[4],
+                        Key.parse(words[5]),
+                        words[6],
+                        words[7].equals("here"),
+                        Kept.valueOf(words[8].toUpperCase(Locale.ROOT)));
+            case "job-start" ->
+                new Start(
+                        words[1],
+                        new Ticket(words[2], Long.parseLong(words[3])),
+                        Key.parse(words[4]),
+                        words[5],
+                        Proof.valueOf(words[6].toUpperCase(Locale.ROOT)),
+                        words[7]);
+            case "job-answer" ->
+                new Answer(
+                        words[1],
+                        Key.parse(words[2]),
+                        words[3],
+                        Verdict.valueOf(words[4].toUpperCase(Locale.ROOT)),
+                        words[5]);
+            case "job-echo" -> new Echo(words[1]);
+            default -> null;
+        };
+    }
+}
