@@ -122,6 +122,7 @@ class UsageIT {
                 "undrain",
                 "pause",
                 "resume",
+                "start",
                 "history",
                 "explain",
                 "schema",

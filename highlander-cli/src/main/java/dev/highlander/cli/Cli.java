@@ -8,7 +8,6 @@ import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Logging;
-import dev.highlander.cli.place.PlaceOptions;
 import dev.highlander.spi.SpellingSuggestion;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -42,7 +41,7 @@ final class Cli {
                     + " override the file.%nWrite a TIME as 500ms, 10s, 1h30m, 1d or PT10S.%n";
 
     private static final Set<String> NAME_COMES_FIRST =
-            Set.of("where", "step-down", "move", "drain", "undrain", "pause", "resume");
+            Set.of("where", "step-down", "move", "drain", "undrain", "pause", "resume", "start");
 
     private final Map<String, String> environment;
     private final PrintStream out;
@@ -71,6 +70,7 @@ final class Cli {
         commands.put("undrain", UndrainCommand::new);
         commands.put("pause", PauseCommand::new);
         commands.put("resume", ResumeCommand::new);
+        commands.put("start", StartCommand::new);
         commands.put("history", HistoryCommand::new);
         commands.put("explain", ExplainCommand::new);
         commands.put("schema", () -> new SchemaCommand(out));
@@ -113,10 +113,6 @@ final class Cli {
                 .map(root.getSubcommands()::get)
                 .filter(Objects::nonNull)
                 .forEach(command -> command.setStopAtPositional(false));
-        CommandLine history = root.getSubcommands().get("history");
-        if (history != null) {
-            hide(history.getCommandSpec(), PlaceOptions.WITHOUT_HISTORY);
-        }
         return root;
     }
 
@@ -131,16 +127,6 @@ final class Cli {
         }
         if (command.findOption("--config") != null) {
             usage.optionListHeading(OPTIONS);
-        }
-    }
-
-    /** Hides options from the help and from completion. */
-    private static void hide(CommandSpec command, Set<String> names) {
-        for (OptionSpec option : List.copyOf(command.options())) {
-            if (names.contains(Settings.name(option))) {
-                command.remove(option);
-                command.addOption(OptionSpec.builder(option).hidden(true).build());
-            }
         }
     }
 

@@ -2,8 +2,15 @@ package dev.highlander.cli;
 
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.place.Ledger;
+import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.HistoryText;
+import dev.highlander.cli.report.JobsText.Check;
+import dev.highlander.internal.job.History;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,43 +20,135 @@ import picocli.CommandLine.Option;
 @Command(
         name = "history",
         customSynopsis = "highlander history [--locks URL] [--key KEY] [--limit N] [OPTIONS]%n",
-        header = "Shows which node ran which key, when, and how each term ended.",
+        header = "Shows the runs of jobs, and which node ran which key.",
         description = {
-            "Reads the ledger, and shows the latest terms first. OUTCOME is held (it has not ended, as"
-                    + " far as the ledger knows), clean (the command had stopped before the key was released), or"
-                    + " lost (the node crashed, hung or was cut off, and a later term began). STATUS is the exit"
+            "Shows each job, and then the latest runs. A run's OUTCOME is running (no end is recorded), succeeded, failed,"
+                    + " timed_out or lost (its node crashed or lost the key). A tick that did not run is skipped (on"
+                    + " purpose), missed or unknown. Where no records are stored, only running nodes know their jobs.",
+            "",
+            "With a ledger, a table of the latest terms comes first. A term's OUTCOME is held (it has not ended, as"
+                    + " far as the ledger knows), clean (the command had stopped before the key was released), failed,"
+                    + " skipped, or lost (the node crashed, hung or was cut off, and a later term began). STATUS is the exit"
                     + " status of the command. A - means unknown.%n",
         },
         exitCodeList = {
             "0:the history is on standard output",
+            "1:--succeeded-within is given, and a job has not succeeded in that time, or no job is known",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the server can't be asked, or keeps no ledger of this namespace",
+            "69:the lock service can't be asked, or is a Postgres that keeps no history of this namespace",
             "70:a bug in highlander",
         },
         footer = {
             "  highlander history --key mail-relay",
             "  highlander history --limit 1000 --json",
+            "  highlander history --key backup --succeeded-within 26h",
         })
 final class HistoryCommand extends PlaceCommand {
     @Option(names = "--key", paramLabel = "KEY", order = 1, description = "Show this key only.")
     private @Nullable Key key;
 
-    @Option(names = "--limit", paramLabel = "N", order = 20, description = "Show at most this many terms. Default: 20.")
+    @Option(names = "--job", paramLabel = "NAME", order = 2, description = "Show only jobs with this name.")
+    private @Nullable Key job;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            order = 20,
+            description = "Show at most this many terms, and this many runs. Default: 20.")
     private int limit = 20;
 
     @Option(names = "--json", order = 21, description = "Write JSON instead of a table.")
     private boolean json;
+
+    @Option(
+            names = "--succeeded-within",
+            paramLabel = "TIME",
+            order = 22,
+            description = "Check that each job has succeeded within this time, and write a line for each. For alerts.")
+    private @Nullable Duration within;
 
     @Override
     public Integer call() {
         if (limit < 1) {
             throw FailedException.usage("--limit " + limit + " would show nothing. Give 1 or more.");
         }
-        List<HistoryText.Row> rows = place().ledger()
-                .orElseThrow(() -> FailedException.usage("There is no history with " + where.shown()
-                        + ", because the ledger is a table of Postgres's advisory locks. Name a Postgres."))
-                .history(Optional.ofNullable(key), limit, gap -> tell("WARN", gap));
-        out.println(json ? HistoryText.json(where.namespace(), rows) : HistoryText.table(rows));
+        Place place = place();
+        return within == null ? show(place) : check(place, within);
+    }
+
+    private History read(Place place) {
+        History history = place.history().only(Optional.ofNullable(key), Optional.ofNullable(job));
+        history.gaps().forEach(gap -> tell("WARN", "The history of jobs is incomplete. " + gap));
+        return history;
+    }
+
+    /** Terms and jobs are kept apart, and a role may read only one of them. Either is still shown if the other fails. */
+    private int show(Place place) {
+        History history;
+        try {
+            history = read(place);
+        } catch (FailedException e) {
+            List<HistoryText.Row> terms = terms(place.ledger().orElseThrow(() -> e));
+            String gap = "The jobs can't be read. " + e.getMessage();
+            tell("WARN", gap);
+            print(Optional.of(terms), List.of(), List.of(gap));
+            return ExitStatus.OK;
+        }
+        Optional<List<HistoryText.Row>> terms = Optional.empty();
+        try {
+            terms = place.ledger().map(this::terms);
+        } catch (FailedException e) {
+            boolean isAbsent = Ledger.isAbsent(e);
+            if (history.jobs().isEmpty() && (!isAbsent || !history.stored())) {
+                tellIfUnstored(history);
+                throw e;
+            } else if (!isAbsent) {
+                tell("WARN", "The terms can't be read. " + e.getMessage());
+            }
+        }
+        print(terms, history.jobs(), history.gaps());
+        tellIfUnstored(history);
+        if (history.jobs().isEmpty() && terms.isEmpty() && !json) {
+            tell("INFO", noJob(place));
+        }
         return ExitStatus.OK;
+    }
+
+    private List<HistoryText.Row> terms(Ledger ledger) {
+        return ledger.history(Optional.ofNullable(key), limit, gap -> tell("WARN", gap));
+    }
+
+    private void print(Optional<List<HistoryText.Row>> terms, List<JobStatus> jobs, List<String> gaps) {
+        out.println(
+                json
+                        ? HistoryText.json(where.namespace(), terms.orElse(List.of()), jobs, gaps, limit)
+                        : HistoryText.tables(terms, jobs, limit));
+    }
+
+    private void tellIfUnstored(History history) {
+        history.unasked().ifPresent(why -> tell("INFO", "Only the jobs of running nodes are known. " + why));
+    }
+
+    private int check(Place place, Duration recently) {
+        History history = read(place);
+        Instant now = Instant.now();
+        List<Check> checks = history.jobs().stream()
+                .map(each -> Check.of(each, recently, now))
+                .toList();
+        if (json) {
+            print(Optional.empty(), history.jobs(), history.gaps());
+        } else {
+            checks.forEach(check -> out.println(check.sentence()));
+        }
+        if (checks.isEmpty()) {
+            tellIfUnstored(history);
+            tell("ERROR", noJob(place));
+        }
+        return !checks.isEmpty() && checks.stream().allMatch(Check::passed) ? ExitStatus.OK : ExitStatus.NOT_HELD;
+    }
+
+    private String noJob(Place place) {
+        return "No job" + (job == null ? "" : " called " + job) + (key == null ? "" : " with the key " + key)
+                + " is known in the namespace " + where.namespace().name() + ". Asked: " + place;
     }
 }

@@ -35,10 +35,13 @@ abstract class RequestCommand extends PlaceCommand {
         if (receipt.succeeded()) {
             out.println(receipt.message());
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
+            String hint = request.action() == Request.Action.RUN_NOW
+                    ? ""
+                    : " Give --force if the name and the place are right.";
             tell(
                     "ERROR",
-                    receipt.message() + " Give --force if the name and the place are right. Asked: " + place
-                            + ", in the namespace " + where.namespace().name());
+                    receipt.message() + hint + " Asked: " + place + ", in the namespace "
+                            + where.namespace().name());
         } else {
             tell("ERROR", receipt.message());
         }

@@ -11,10 +11,14 @@ import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.cli.report.StatusWatch;
+import dev.highlander.internal.job.History;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,7 +33,8 @@ import picocli.CommandLine.Option;
                     + " Wanted: no node holds the key. TOKEN is the number of the term. A - stands for an unknown value.",
             "",
             "Below the table are the nodes that are drained and the keys that are paused. A line there also says if"
-                    + " the status is incomplete, and why.",
+                    + " the status is incomplete, and why. A second table shows the jobs whose records are stored; --watch leaves it out."
+                    + " To check that a job has run, use history --succeeded-within.",
             "",
             "With --watch, a terminal shows the table in its place; elsewhere each change is a line, or, with --json, each"
                     + " look. An outage does not end it.%n",
@@ -79,11 +84,12 @@ final class StatusCommand extends PlaceCommand {
                     .run(interval == null ? INTERVAL : interval);
             return ExitStatus.OK;
         }
-        Look look = source.look();
+        Look look = withJobs(source.look(), place);
         List<Row> rows = look.rows();
         out.println(json ? StatusText.json(where.namespace(), look) : StatusText.table(look));
         if (rows.isEmpty()
                 && look.standstills().isEmpty()
+                && look.jobs().isEmpty()
                 && !json) { // An empty table usually means a wrong key or namespace.
             tell("INFO", nobody() + ". Asked: " + place);
         }
@@ -107,6 +113,20 @@ final class StatusCommand extends PlaceCommand {
                                 || Key.parse(each.name()).normal().equals(only.normal()))
                         .toList(),
                 status.gaps());
+    }
+
+    /** Adds the stored jobs. Asking the nodes for the others would take as long as the status itself. */
+    private Look withJobs(Look look, Place place) {
+        List<String> gaps = new ArrayList<>(look.gaps());
+        List<JobStatus> jobs = List.of();
+        try {
+            History history = place.storedHistory().only(Optional.ofNullable(key), Optional.empty());
+            jobs = history.jobs();
+            gaps.addAll(history.gaps());
+        } catch (FailedException e) {
+            gaps.add("The jobs can't be read. " + e.getMessage());
+        }
+        return new Look(look.rows(), look.standstills(), gaps, jobs);
     }
 
     private String nobody() {

@@ -276,19 +276,10 @@ class CliTest {
     }
 
     @Test
-    void help_does_not_offer_what_the_command_refuses() {
-        run("history", "--help");
-
-        assertThat(out()).contains("--postgres").doesNotContain("--local=", "--cluster=", "--peers", "--quorum");
-        assertThat(run("history", "--local")).isEqualTo(ExitStatus.USAGE);
-        assertThat(err()).startsWith("highlander: There is no history with --local,");
-    }
-
-    @Test
     void help_has_a_line_for_each_command() {
         run("--help");
 
-        assertThat(out()).containsPattern("Commands:\\R( {2}[a-z-]+ {2,}[A-Z].*\\.\\R){15}\\R");
+        assertThat(out()).containsPattern("Commands:\\R( {2}[a-z-]+ {2,}[A-Z].*\\.\\R){16}\\R");
     }
 
     @Test

@@ -79,7 +79,7 @@ class JobRunTest {
 
         assertThat(history.await()).isZero();
         assertThat(history.out().get(0)).contains("  OUTCOME  STATUS  ");
-        assertThat(history.out().get(1)).contains("  clean    3  ");
+        assertThat(history.out().get(1)).contains("  failed   3  ");
     }
 
     @Test
@@ -92,11 +92,11 @@ class JobRunTest {
             statement.execute("grant select on all tables in schema public to " + reader);
             try {
                 statement.execute("revoke select on highlander_runs from " + reader);
-                assertThat(historyOf(reader)).contains("  clean    -  ");
+                assertThat(historyOf(reader)).contains("  failed   -  ");
                 assertThat(String.join("\n", started.get(started.size() - 1).err()))
                         .contains("lacks the exit statuses", "may not read the table public.highlander_runs");
                 statement.execute("drop table highlander_runs");
-                assertThat(historyOf(reader)).contains("  clean    -  ");
+                assertThat(historyOf(reader)).contains("  failed   -  ");
             } finally {
                 statement.execute("drop owned by " + reader);
                 statement.execute("drop role " + reader);

@@ -67,6 +67,8 @@ class SettingsTest {
             Map.entry("ledger", List.of("LedgerOption[kept=false, schema=Optional.empty]", "true", "ops")),
             Map.entry("schema", List.of("public", "a", "b")),
             Map.entry("grant-to", List.of("[]", "a", "b,c")),
+            Map.entry("job", List.of("null", "a", "b")),
+            Map.entry("succeeded-within", List.of("null", "1s", "2s")),
             Map.entry("limit", List.of("20", "1", "2")),
             Map.entry("connect-timeout", List.of("null", "1s", "0")),
             Map.entry("grace", List.of("PT5S", "1s", "2s")),

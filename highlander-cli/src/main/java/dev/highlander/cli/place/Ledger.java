@@ -1,5 +1,6 @@
 package dev.highlander.cli.place;
 
+import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.report.HistoryText;
 import dev.highlander.lock.Key;
 import dev.highlander.postgres.LedgerTerm;
@@ -43,6 +44,11 @@ public final class Ledger {
             List<Run> runs = runsOf(terms, gap);
             return terms.stream().map(term -> row(term, runs)).toList();
         });
+    }
+
+    /** Whether {@link #history} has failed only because the namespace has no ledger. */
+    public static boolean isAbsent(FailedException failure) {
+        return String.valueOf(failure.getMessage()).contains("[NO_LEDGER]");
     }
 
     private List<Run> runsOf(List<LedgerTerm> terms, Consumer<String> gap) {

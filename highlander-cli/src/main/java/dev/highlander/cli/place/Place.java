@@ -10,6 +10,8 @@ import dev.highlander.internal.hint.KeyList;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.internal.hint.Survey;
+import dev.highlander.internal.job.History;
+import dev.highlander.internal.job.RunNow;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -138,8 +140,12 @@ public final class Place {
     /** Sends an operator's request, and waits for its effect. */
     public Receipt request(Request request, String asker) {
         Survey survey = ask(() -> Survey.of(directory()));
-        return talk((nodes, notes, patience) ->
-                new Requester(nodes, notes, asker, Node.here().name(), patience).request(request, survey));
+        return talk((nodes, notes, patience) -> {
+            Requester requester = new Requester(nodes, notes, asker, Node.here().name(), patience);
+            return request.action() == Request.Action.RUN_NOW
+                    ? RunNow.request(request, service, requester, survey)
+                    : requester.request(request, survey);
+        });
     }
 
     /** Lists the keys that are held or wanted. */
@@ -150,6 +156,16 @@ public final class Place {
     /** Reads the status. {@code quickly} may show a slow holder as silent instead of waiting for it. */
     public Status status(boolean quickly) {
         return ask(() -> StatusReader.read(service, directory(), quickly));
+    }
+
+    /** Reads the jobs from the store, and from the nodes that store nothing. */
+    public History history() {
+        return ask(() -> History.read(service, directory()));
+    }
+
+    /** Reads the jobs from the store only, which is quick. */
+    public History storedHistory() {
+        return ask(() -> History.readStored(service));
     }
 
     /** Whether {@code entry} is about {@code key}. Postgres shows only a key's number if its holder does not answer. */

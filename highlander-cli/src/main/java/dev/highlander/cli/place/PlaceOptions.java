@@ -17,22 +17,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say where keys are kept; the same for all commands. */
 public final class PlaceOptions implements Settings.Aware {
-    /** The options that the help of {@code history} hides, because only Postgres has a history. */
-    public static final Set<String> WITHOUT_HISTORY = Stream.concat(
-                    Stream.of("local", "directory", "cluster", "jdbc", "jdbc-schema", "drivers", "not-replicated"),
-                    ClusterOptions.ABOUT_IT.stream())
-            .collect(Collectors.toUnmodifiableSet());
-
     private Settings settings = Settings.none();
     private @Nullable LockServiceProvider provider;
 

@@ -1,5 +1,6 @@
 package dev.highlander.cli.report;
 
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Namespace;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Formats the history of terms as a table or as JSON. */
+/** Formats the history of terms and jobs as tables or as JSON. */
 public final class HistoryText {
     private static final List<String> HEADER =
             List.of("KEY", "TOKEN", "NODE", "STARTED", "ENDED", "OUTCOME", "STATUS", "REASON", "ADDRESS");
@@ -36,7 +37,20 @@ public final class HistoryText {
             Optional<String> reason,
             OptionalInt status) {}
 
-    public static String table(List<Row> rows) {
+    /** The terms come first, because scripts may count lines. They are absent without a ledger. */
+    public static String tables(Optional<List<Row>> terms, List<JobStatus> jobs, int limit) {
+        List<String> tables = new ArrayList<>();
+        terms.ifPresent(rows -> tables.add(table(rows)));
+        if (!jobs.isEmpty()) {
+            tables.add(JobsText.summary(jobs));
+        }
+        if (!jobs.isEmpty() || terms.isEmpty()) {
+            tables.add(JobsText.runs(jobs, limit));
+        }
+        return String.join("\n\n", tables);
+    }
+
+    private static String table(List<Row> rows) {
         List<List<String>> lines = new ArrayList<>();
         lines.add(HEADER);
         rows.forEach(row -> lines.add(List.of(
@@ -45,21 +59,32 @@ public final class HistoryText {
                 row.node(),
                 seconds(row.started()),
                 row.ended().map(HistoryText::seconds).orElse(UNKNOWN),
-                row.outcome(),
+                outcome(row),
                 row.status().isPresent() ? Integer.toString(row.status().getAsInt()) : UNKNOWN,
                 row.reason().orElse(UNKNOWN),
                 row.address().orElse(UNKNOWN))));
         return StatusText.aligned(lines);
     }
 
+    /** The ledger calls a term clean if its child had stopped in time. People would read that as a success. */
+    private static String outcome(Row row) {
+        return switch (row.reason().orElse("")) {
+            case "failed", "start failed", "timed out", "no progress", "crash loop" -> "failed";
+            case "skipped" -> "skipped";
+            default -> row.outcome();
+        };
+    }
+
     private static String seconds(Instant at) {
         return at.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    public static String json(Namespace namespace, List<Row> rows) {
+    public static String json(Namespace namespace, List<Row> rows, List<JobStatus> jobs, List<String> gaps, int limit) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("namespace", namespace.name());
         fields.put("terms", rows);
+        fields.put("jobs", JobsText.json(jobs, limit));
+        fields.put("gaps", gaps);
         return Json.pretty(fields);
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.cli.report;
 import dev.highlander.Standstill;
 import dev.highlander.Status;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.KeyDirectory;
 import java.time.Instant;
@@ -20,8 +21,13 @@ public interface StatusSource {
      * A {@link Status} in the form of the output.
      *
      * @param gaps sentences that say why it may be incomplete
+     * @param jobs the jobs whose records are stored
      */
-    record Look(List<Row> rows, List<Standstill> standstills, List<String> gaps) {}
+    record Look(List<Row> rows, List<Standstill> standstills, List<String> gaps, List<JobStatus> jobs) {
+        public Look(List<Row> rows, List<Standstill> standstills, List<String> gaps) {
+            this(rows, standstills, gaps, List.of());
+        }
+    }
 
     /**
      * A key with its holder and its standbys, in the form of the JSON output.

@@ -28,14 +28,15 @@ public final class StatusText {
         return aligned(lines);
     }
 
-    /** The table, and a line for each standstill and each gap. */
+    /** The table, a line for each standstill and each gap, and a table of jobs if there are any. */
     public static String table(Look look) {
         return Stream.of(
                         Stream.of(table(look.rows())),
                         look.standstills().stream().map(StatusText::sentence),
                         look.gaps().stream().map(StatusText::incomplete))
                 .flatMap(lines -> lines)
-                .collect(Collectors.joining("\n"));
+                .collect(Collectors.joining(
+                        "\n", "", look.jobs().isEmpty() ? "" : "\n\n" + JobsText.summary(look.jobs())));
     }
 
     static String incomplete(String gap) {
@@ -87,7 +88,9 @@ public final class StatusText {
     }
 
     public static String json(Namespace namespace, Look look) {
-        return Json.pretty(fields(namespace, look));
+        Map<String, Object> fields = fields(namespace, look);
+        fields.put("jobs", JobsText.json(look.jobs(), 1));
+        return Json.pretty(fields);
     }
 
     /** Returns the JSON on one line, with the time of the reading. */

@@ -1,0 +1,39 @@
+package dev.highlander.cli;
+
+import dev.highlander.Request;
+import dev.highlander.lock.Key;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "start",
+        customSynopsis = "highlander start KEY [--job NAME] [--locks URL] [OPTIONS]%n",
+        header = "Asks the node that holds a key to run its job now.",
+        description = {
+            "The job is one that an application has scheduled. The run never overlaps another run of the job, and replaces"
+                    + " no tick. This command does not wait for its end; 'highlander history' shows the outcome.",
+            "",
+            "You need the right to write the records of jobs. If the nodes store none, the job has to allow this.%n",
+        },
+        exitCodeList = {
+            "0:the run begins, or waits for the present run",
+            "1:the key or the job is unknown, the key is paused or has no holder, or the holder refuses or does not answer",
+            "64:the command line, a variable or the configuration file is wrong",
+            "69:the lock service can't be asked",
+            "70:a bug in highlander",
+        },
+        footer = {"  highlander start report", "  highlander start billing --job invoices"})
+final class StartCommand extends RequestCommand {
+    @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
+    private @Nullable Key key;
+
+    @Option(names = "--job", paramLabel = "NAME", order = 1, description = "The job, if the key has several.")
+    private @Nullable String job;
+
+    @Override
+    Request request() {
+        return job == null ? Request.runNow(given(key)) : Request.runNow(given(key), job);
+    }
+}

@@ -1,0 +1,160 @@
+package dev.highlander.cli.report;
+
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.time.DurationText;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats jobs and their runs. */
+public final class JobsText {
+    private static final List<String> JOBS = List.of("JOB", "LATEST", "OUTCOME", "SUCCEEDED", "NEXT", "SCHEDULE");
+    private static final List<String> RUNS = List.of("JOB", "TICK", "OUTCOME", "NODE", "BEGAN", "TOOK", "DETAIL");
+    private static final String UNKNOWN = "-";
+
+    private JobsText() {}
+
+    /** A job in the form of the JSON output. */
+    record Job(
+            String key,
+            String name,
+            String schedule,
+            Optional<Instant> next,
+            Optional<Instant> lastSuccess,
+            Optional<Instant> unsuccessfulSince,
+            boolean overdue,
+            boolean stored,
+            Optional<String> problem,
+            List<RunRecord> runs) {}
+
+    /** Returns the jobs for the JSON output, each with at most {@code limit} runs. */
+    static List<Job> json(List<JobStatus> jobs, int limit) {
+        return jobs.stream()
+                .map(job -> new Job(
+                        job.key().toString(),
+                        job.name(),
+                        job.schedule(),
+                        job.next(),
+                        job.lastSuccess(),
+                        job.unsuccessfulSince(),
+                        job.overdue(),
+                        job.stored(),
+                        job.problem(),
+                        job.history().stream().limit(limit).toList()))
+                .toList();
+    }
+
+    /** A table with a row for each job, and below it a line for each job that is overdue or has a problem. */
+    static String summary(List<JobStatus> jobs) {
+        List<List<String>> lines = new ArrayList<>(List.of(JOBS));
+        List<String> remarks = new ArrayList<>();
+        for (JobStatus job : jobs) {
+            Optional<RunRecord> latest = latest(job);
+            lines.add(List.of(
+                    job.label(),
+                    time(latest.map(JobsText::timeOf)),
+                    latest.map(JobsText::outcome).orElse(UNKNOWN),
+                    time(job.lastSuccess()),
+                    time(job.next()),
+                    job.schedule().isEmpty() ? UNKNOWN : job.schedule()));
+            if (job.overdue()) {
+                remarks.add(job.label() + " is overdue: a run hangs, or no node runs the job.");
+            }
+            job.problem().ifPresent(problem -> remarks.add(job.label() + ": " + problem));
+        }
+        remarks.add(0, StatusText.aligned(lines));
+        return String.join("\n", remarks);
+    }
+
+    /** A skip says less than the run that caused it. */
+    private static Optional<RunRecord> latest(JobStatus job) {
+        return job.history().stream()
+                .filter(entry -> entry.outcome() != RunRecord.Outcome.SKIPPED)
+                .findFirst()
+                .or(() -> job.history().stream().findFirst());
+    }
+
+    /** A table of the latest {@code limit} entries of all jobs, the latest first. */
+    static String runs(List<JobStatus> jobs, int limit) {
+        Stream<List<String>> rows = jobs.stream()
+                .flatMap(job -> job.history().stream().map(run -> Map.entry(job, run)))
+                .sorted(Comparator.comparing((Map.Entry<JobStatus, RunRecord> each) -> timeOf(each.getValue()))
+                        .reversed())
+                .limit(limit)
+                .map(each -> cells(each.getKey(), each.getValue()));
+        return StatusText.aligned(Stream.concat(Stream.of(RUNS), rows).toList());
+    }
+
+    private static List<String> cells(JobStatus job, RunRecord run) {
+        String detail = Stream.of(
+                        run.ticks() > 1 ? run.ticks() + " ticks until " + time(Optional.of(run.lastTick())) : "",
+                        run.attempt() > 1 ? "attempt " + run.attempt() : "",
+                        run.byHand() ? "by hand" : "",
+                        run.detail())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", "));
+        return List.of(
+                job.label(),
+                time(Optional.of(run.tick())),
+                outcome(run),
+                run.node(),
+                time(run.began()),
+                run.began()
+                        .flatMap(began -> run.ended().map(ended -> DurationText.of(Duration.between(began, ended))))
+                        .orElse(UNKNOWN),
+                detail.isEmpty() ? UNKNOWN : detail);
+    }
+
+    /**
+     * Whether a job has succeeded recently.
+     *
+     * @param sentence says so, or says what the job has done instead
+     */
+    public record Check(boolean passed, String sentence) {
+        /** Clocks of two machines may differ this much. A success that is further ahead proves nothing. */
+        private static final Duration SKEW = Duration.ofMinutes(1);
+
+        public static Check of(JobStatus job, Duration within, Instant now) {
+            Instant success = job.lastSuccess().orElse(null);
+            String problem = job.problem().map(text -> " " + text).orElse("");
+            String last = "Its last success was at " + time(job.lastSuccess());
+            if (success == null) {
+                last = "No success is known";
+            } else if (success.isAfter(now.plus(SKEW))) {
+                last += ", which is in the future, so a clock is wrong";
+            } else if (Duration.between(success, now).compareTo(within) <= 0) {
+                return new Check(true, job.label() + " succeeded at " + time(job.lastSuccess()) + "." + problem);
+            }
+            String latest = latest(job)
+                    .filter(run -> run.outcome() != RunRecord.Outcome.SUCCEEDED)
+                    .map(run -> " Latest entry: " + outcome(run) + ", on " + run.node() + " at "
+                            + time(Optional.of(timeOf(run))) + ".")
+                    .orElse("");
+            return new Check(
+                    false,
+                    job.label() + " has not succeeded within " + DurationText.of(within) + ". " + last + "." + latest
+                            + problem);
+        }
+    }
+
+    private static Instant timeOf(RunRecord run) {
+        return run.began().orElse(run.lastTick());
+    }
+
+    private static String outcome(RunRecord run) {
+        return run.outcome().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String time(Optional<Instant> at) {
+        return at.map(each -> each.truncatedTo(ChronoUnit.SECONDS).toString()).orElse(UNKNOWN);
+    }
+}

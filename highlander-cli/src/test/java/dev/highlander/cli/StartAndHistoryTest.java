@@ -1,0 +1,208 @@
+package dev.highlander.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.Highlander;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.WhenStuck;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.JobTask;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Node;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** {@code start}, {@code history} and their twins in Java, against nodes on real lock services. */
+@Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
+class StartAndHistoryTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final List<Highlander> nodes = new ArrayList<>();
+    private boolean asksForRecords;
+
+    private record Said(int status, String out, String err) {
+        void has(int expected, String... words) {
+            assertThat(out + err).contains(words);
+            assertThat(status).as("%s", this).isEqualTo(expected);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        nodes.forEach(Highlander::close);
+    }
+
+    private static Said ask(String url, String... line) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int status = new Cli(
+                        Map.of("HIGHLANDER_LOCKS", url),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8))
+                .run(line);
+        return new Said(status, out.toString(UTF_8), err.toString(UTF_8));
+    }
+
+    private static JobSpec job(String name, JobTask task) {
+        return JobSpec.of(name, Schedule.fixedRate(Duration.ofDays(1)).initialDelay(Duration.ofDays(1)), task);
+    }
+
+    private Highlander node(String name, String url, JobSpec first, JobSpec... more) {
+        LockSettings settings = LockSettings.of(url).node(Node.named(name));
+        if (url.startsWith("postgres")) {
+            settings =
+                    settings.lease(Lease.of(Duration.ofSeconds(8))).set("job-records", String.valueOf(asksForRecords));
+        }
+        Highlander node =
+                Highlander.connect(settings).whenStuck(WhenStuck.REPORT).withoutShutdownHook();
+        nodes.add(node);
+        node.start(node.jobs("billing", first, more));
+        return node;
+    }
+
+    private Highlander holder(String url, JobSpec first, JobSpec... more) throws InterruptedException {
+        Highlander node = node("a", url, first, more);
+        assertThat(node.singletons().get(0).awaitRunning(PATIENCE)).isTrue();
+        await().atMost(PATIENCE)
+                .until(() ->
+                        node.history().stream().allMatch(job -> !job.schedule().isEmpty()));
+        return node;
+    }
+
+    private static void awaitEnded(Highlander holder, int runs) {
+        await().atMost(PATIENCE)
+                .until(() -> holder.history().stream()
+                                .flatMap(job -> job.history().stream())
+                                .filter(run -> run.ended().isPresent())
+                                .count()
+                        == runs);
+    }
+
+    /** Adds a role without any grant, and returns its URL. */
+    private static String stranger(PostgresServer server, String database) throws SQLException {
+        execute(server, database, "create role of_" + database + " login password 'x'");
+        return "postgres://of_" + database + ":x@127.0.0.1:" + server.port() + "/" + database;
+    }
+
+    private static void execute(PostgresServer server, String database, String sql) throws SQLException {
+        try (Connection admin = server.connect(database);
+                Statement statement = admin.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    @Test
+    void with_stored_records_a_role_needs_the_right_to_write_them() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        String url = server.libpqUrl(database);
+        String stranger = stranger(server, database);
+        Semaphore mayEnd = new Semaphore(0);
+        asksForRecords = true;
+        Highlander a = holder(url, job("invoices", run -> mayEnd.acquire()));
+
+        ask(stranger, "start", "billing").has(1, "a refuses to run billing/invoices", "highlander_jobs");
+        ask(stranger, "history").has(0, "billing/invoices: a stores the record, and this program can't read it");
+        execute(server, database, "grant select on highlander_jobs to of_" + database);
+        ask(stranger, "start", "billing").has(1, "could not store the request", "highlander_jobs");
+        ask(stranger, "history", "--succeeded-within", "26h").has(1, "No success is known");
+
+        execute(server, database, "grant insert, update, delete on highlander_jobs to of_" + database);
+        ask(stranger, "start", "billing").has(0, "billing/invoices begins on a.");
+        await().atMost(PATIENCE).until(mayEnd::hasQueuedThreads);
+        ask(stranger, "start", "billing").has(0, "when the present run has ended");
+        ask(stranger, "start", "billing").has(0, "adds no run");
+        mayEnd.release(3);
+        awaitEnded(a, 2);
+        a.close();
+
+        assertThat(mayEnd.availablePermits()).isOne();
+        ask(url, "history", "--key", "billing", "--succeeded-within", "26h").has(0, "billing/invoices succeeded at");
+        ask(url, "history", "--key", "biling", "--succeeded-within", "26h").has(1, "No job with the key biling");
+        ask(url, "status", "--key", "billing").has(1, "billing/invoices", "succeeded");
+        assertThat(JobStatus.allOf(url).get(0).history())
+                .extracting(RunRecord::byHand)
+                .containsExactly(true, true);
+        execute(server, database, "update highlander_jobs set record = 'job billing'");
+        ask(url, "history", "--key", "billing").has(0, "incomplete", "can't be read");
+    }
+
+    @Test
+    void without_a_store_a_node_needs_the_job_and_the_role_of_the_holder() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        String url = server.libpqUrl(database);
+        String stranger = stranger(server, database);
+        JobSpec invoices = job("invoices", run -> {});
+        JobSpec open = job("prices", run -> {
+                    throw new IllegalStateException("no prices");
+                })
+                .startedByAnybody();
+        Highlander a = holder(url, invoices, open);
+        Request request = Request.runNow("billing", "invoices");
+
+        Receipt refused = node("b", stranger, invoices).request(request);
+        assertThat(refused.outcome()).isEqualTo(Receipt.Outcome.NOT_DONE);
+        assertThat(refused.message()).contains("another login");
+        ask(url, "start", "billing", "--job", "invoices").has(1, "startedByAnybody()");
+
+        assertThat(node("c", url, invoices).request(request).message()).isEqualTo("billing/invoices begins on a.");
+        ask(stranger, "start", "billing", "--job", "prices").has(0, "billing/prices begins on a.");
+        awaitEnded(a, 2);
+
+        Said history = ask(stranger, "history", "--json");
+        JsonNode jobs = JsonMapper.shared().readTree(history.out).get("jobs");
+        assertThat(jobs.findValuesAsString("outcome")).containsExactly("succeeded", "failed");
+        assertThat(jobs.findValuesAsString("stored")).containsOnly("false");
+        assertThat(history.err).contains("Only the jobs of running nodes are known");
+        ask(url, "history", "--succeeded-within", "1h").has(1, "invoices succeeded at", "Latest entry: failed, on a");
+        ask(url, "history", "--job", "invoices", "--succeeded-within", "1h").has(0, "invoices succeeded at");
+    }
+
+    @Test
+    void a_request_that_starts_nothing_says_why(@TempDir Path directory) throws Exception {
+        String url = directory.resolve("locks").toUri().toString();
+        Highlander a = holder(url, job("invoices", run -> {}), job("prices", run -> {}));
+        assertThat(a.run("relay", term -> new Semaphore(0).acquire()).awaitRunning(PATIENCE))
+                .isTrue();
+
+        ask(url, "start", "billing").has(1, "has several jobs, so name one of them: invoices, prices.");
+        assertThat(a.request(Request.runNow("billing", "price")).message()).endsWith("Did you mean prices?");
+        ask(url, "start", "biling").has(1, "Did you mean billing?");
+        ask(url, "start", "invoices").has(1, "Give its key too: billing.");
+        ask(url, "start", "relay").has(1, "a runs no job with a schedule under the key relay");
+        ask(url, "start", "billing", "--job", "").has(64, "name");
+        ask(url, "start", "billing", "--job", "prices").has(0, "billing/prices begins on a.");
+        awaitEnded(a, 1);
+        ask(url, "history").has(0, "billing/prices", "succeeded", "by hand, asked by");
+
+        assertThat(a.request(Request.pause("billing")).succeeded()).isTrue();
+        ask(url, "start", "billing", "--job", "prices").has(1, "The key billing is paused");
+    }
+}
