@@ -36,8 +36,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * Reports which instance holds each key, since when, and why a singleton does not run here. The endpoint is read-only by
- * default. With {@code management.endpoint.highlander.access=unrestricted} it can also move singletons.
+ * Reports which instance holds each key, since when, and why a singleton does not run here, and how jobs have run. The endpoint
+ * is read-only by default. With {@code management.endpoint.highlander.access=unrestricted} it can also move singletons and run jobs.
  */
 @Endpoint(id = "highlander", defaultAccess = Access.READ_ONLY)
 public final class HighlanderEndpoint {
@@ -115,10 +115,12 @@ public final class HighlanderEndpoint {
     /**
      * Sends a request to all instances, and waits up to a minute until they have carried it out.
      *
-     * @param action as on the command line: {@code step-down}, {@code move}, {@code drain}, {@code undrain}, {@code pause} or {@code resume}
+     * @param action as on the command line: {@code step-down}, {@code move}, {@code drain}, {@code undrain}, {@code pause},
+     *     {@code resume} or {@code start}
      * @param name the instance for {@code drain} and {@code undrain}, otherwise the key
      * @param to the instance that should get the key, only for {@code move}
      * @param force whether to take a name that nobody knows. The default is false
+     * @param job the job that {@code start} runs now, if the key has several
      * @throws InvalidEndpointRequestException if there is no such action, {@code to} is missing, or {@code name} can't be a key
      */
     @WriteOperation
@@ -127,8 +129,9 @@ public final class HighlanderEndpoint {
             String action,
             String name,
             @org.springframework.lang.Nullable String to,
-            @org.springframework.lang.Nullable Boolean force) {
-        Request request = requestOf(action, name, to);
+            @org.springframework.lang.Nullable Boolean force,
+            @org.springframework.lang.Nullable String job) {
+        Request request = requestOf(action, name, to, job);
         try {
             return RequestReport.of(
                     request, highlander.request(Boolean.TRUE.equals(force) ? request.force() : request));
@@ -142,10 +145,13 @@ public final class HighlanderEndpoint {
 
     /** Sends a request with {@code force}, so that it takes any name. */
     public RequestReport request(String action, String name, @Nullable String to) {
-        return request(action, name, to, true);
+        return request(action, name, to, true, null);
     }
 
-    private static Request requestOf(String action, String name, @Nullable String to) {
+    private static Request requestOf(String action, String name, @Nullable String to, @Nullable String job) {
+        if (job != null && !action.equals("start")) { // a pause of one job would stop all jobs of its key
+            throw invalid("The action " + action + " takes no job.", "job is only for the action start");
+        }
         try {
             return switch (action) {
                 case "step-down" -> Request.stepDown(Key.parse(name));
@@ -159,10 +165,11 @@ public final class HighlanderEndpoint {
                 case "undrain" -> Request.undrain(name);
                 case "pause" -> Request.pause(Key.parse(name));
                 case "resume" -> Request.resume(Key.parse(name));
+                case "start" -> job == null ? Request.runNow(Key.parse(name)) : Request.runNow(Key.parse(name), job);
                 default ->
                     throw invalid(
                             "There is no action " + action + ".",
-                            "action has to be step-down, move, drain, undrain, pause or resume");
+                            "action has to be step-down, move, drain, undrain, pause, resume or start");
             };
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()), "name has to be a key, or the name of an instance");
@@ -202,7 +209,8 @@ public final class HighlanderEndpoint {
                             ready,
                             locks.node().name(),
                             Optional.ofNullable(holders.get(singleton.key())),
-                            last.of(singleton.key()))));
+                            last.of(singleton.key())),
+                    singleton.jobs().stream().map(JobReport::of).toList()));
         }
         return reports;
     }

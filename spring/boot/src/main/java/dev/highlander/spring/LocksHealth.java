@@ -2,17 +2,19 @@ package dev.highlander.spring;
 
 import dev.highlander.Highlander;
 import dev.highlander.State;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.actuator.Reachability;
 import dev.highlander.spring.internal.actuator.SingletonReports;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Judges the health of this instance: it is up if its lock service is reachable and no child is stuck. A standby is up too. The
- * health indicators of Boot 3 and Boot 4 use this class.
+ * Judges the health of this instance: it is up if its lock service is reachable and no child is stuck. A standby is up too, and
+ * so is an instance with an overdue job: its other work must not be taken out of service. The health indicators of Boot 3 and Boot 4 use this class.
  */
 public final class LocksHealth {
     private final Locks locks;
@@ -56,6 +58,29 @@ public final class LocksHealth {
         if (!standstills.isEmpty()) {
             details.put("standstills", standstills);
         }
+        addJobs(details);
         return new Report(verdict.well() && stuck.isEmpty(), details);
+    }
+
+    private void addJobs(Map<String, Object> details) {
+        List<String> overdue = new ArrayList<>();
+        Map<String, Map<String, String>> jobs = new LinkedHashMap<>();
+        for (JobStatus job : highlander.jobs()) {
+            String label = job.label();
+            Map<String, String> facts = new LinkedHashMap<>();
+            job.lastSuccess().ifPresent(time -> facts.put("lastSuccess", time.toString()));
+            job.next().ifPresent(time -> facts.put("next", time.toString()));
+            job.problem().ifPresent(problem -> facts.put("problem", problem));
+            jobs.put(label, facts);
+            if (job.overdue()) {
+                overdue.add(label);
+            }
+        }
+        if (!overdue.isEmpty()) {
+            details.put("overdue", overdue);
+        }
+        if (!jobs.isEmpty()) {
+            details.put("jobs", jobs);
+        }
     }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param outcome {@code DONE}, or why it was not done: {@code UNKNOWN_NAME}, {@code NOT_HELD}, {@code NOT_WAITING}, {@code
  *     NO_ANSWER}, {@code LATE}, {@code UNAVAILABLE}, or {@code NOT_DONE} for any other reason
  * @param nodes the instances that obey
- * @param lasting whether instances that start later obey too. Null for a handover, which does not affect later instances, and if
- *     the outcome is {@code UNAVAILABLE}
+ * @param lasting whether instances that start later obey too. Null for a handover or a run, which do not affect later instances,
+ *     and if the outcome is {@code UNAVAILABLE}
  * @param message what has happened, in whole sentences
  * @param warnings sentences that the operator should read even after a success
  * @param busy the instances that may still run something against the request
@@ -34,13 +34,14 @@ public record RequestReport(
 
     static RequestReport of(Request request, Receipt receipt) {
         boolean isHandover = request.action() == Action.STEP_DOWN || request.action() == Action.MOVE;
-        String hint = receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME
+        boolean isRun = request.action() == Action.RUN_NOW;
+        String hint = receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME && !isRun
                 ? " If the name is right, send the request with \"force\": true."
                 : "";
         return new RequestReport(
                 outcome(request.action(), receipt),
                 receipt.nodes(),
-                isHandover ? null : receipt.lasting(),
+                isHandover || isRun ? null : receipt.lasting(),
                 receipt.message() + hint,
                 receipt.warnings(),
                 receipt.busy(),
@@ -55,6 +56,7 @@ public record RequestReport(
         return switch (action) {
             case STEP_DOWN -> "NOT_HELD";
             case MOVE -> "NOT_WAITING";
+            case RUN_NOW -> "NOT_DONE";
             default -> receipt.nodes().isEmpty() && !receipt.lasting() ? "NO_ANSWER" : "NOT_DONE";
         };
     }

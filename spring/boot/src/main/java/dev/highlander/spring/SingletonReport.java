@@ -1,5 +1,6 @@
 package dev.highlander.spring;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when that term began
  * @param holder the instance that holds the key, which may be this one. Null if the key is free or its holder is unknown
  * @param last its latest transition on this instance
+ * @param jobs its jobs, if it runs on a schedule
  */
 public record SingletonReport(
         String key,
@@ -24,7 +26,21 @@ public record SingletonReport(
         @Nullable Long token,
         @Nullable String since,
         @Nullable HolderReport holder,
-        @Nullable TransitionReport last) {
+        @Nullable TransitionReport last,
+        List<JobReport> jobs) {
+    /** A report without jobs. */
+    public SingletonReport(
+            String key,
+            String child,
+            boolean here,
+            String state,
+            String why,
+            @Nullable Long token,
+            @Nullable String since,
+            @Nullable HolderReport holder,
+            @Nullable TransitionReport last) {
+        this(key, child, here, state, why, token, since, holder, last, List.of());
+    }
 
     /**
      * The holder of a key.

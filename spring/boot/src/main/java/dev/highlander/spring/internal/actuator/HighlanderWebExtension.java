@@ -45,8 +45,9 @@ public final class HighlanderWebExtension {
             String action,
             String name,
             @org.springframework.lang.Nullable String to,
-            @org.springframework.lang.Nullable Boolean force) {
-        RequestReport report = endpoint.request(action, name, to, force);
+            @org.springframework.lang.Nullable Boolean force,
+            @org.springframework.lang.Nullable String job) {
+        RequestReport report = endpoint.request(action, name, to, force, job);
         int status = switch (report.outcome()) {
             case "DONE" -> WebEndpointResponse.STATUS_OK;
             case "UNAVAILABLE" -> WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;

@@ -7,6 +7,7 @@ import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.Transition;
 import dev.highlander.lock.Holder;
+import dev.highlander.spring.JobReport;
 import dev.highlander.spring.SingletonReport;
 import dev.highlander.spring.SingletonReport.HolderReport;
 import dev.highlander.spring.SingletonReport.TransitionReport;
@@ -36,7 +37,7 @@ public final class SingletonReports {
             Optional<Holder> holder,
             Optional<Transition> last) {}
 
-    public static SingletonReport of(Singleton singleton, Facts facts) {
+    public static SingletonReport of(Singleton singleton, Facts facts, List<JobReport> jobs) {
         State state = singleton.state();
         Optional<Term> term = singleton.term();
         return new SingletonReport(
@@ -55,7 +56,8 @@ public final class SingletonReports {
                 term.map(Term::token).orElse(null),
                 term.map(present -> present.since().toString()).orElse(null),
                 holder(state, term, facts),
-                facts.last.map(SingletonReports::report).orElse(null));
+                facts.last.map(SingletonReports::report).orElse(null),
+                jobs);
     }
 
     /** Adds the token and the start of the term from {@code where}, if it names the same holder. */
