@@ -353,6 +353,17 @@ class PostgresRunTest {
 
     @Test
     @Tag("thorough")
+    void schema_prints_the_table_of_job_records_alone_if_asked() throws Exception {
+        Wrapper schema = command("", "schema", "--job-records", "--schema", "ops");
+
+        assertThat(schema.await()).isZero();
+        assertThat(schema.out())
+                .filteredOn(line -> line.startsWith("create"))
+                .containsExactly("create table if not exists \"ops\".\"highlander_jobs\" (");
+    }
+
+    @Test
+    @Tag("thorough")
     void status_ends_with69_when_there_is_no_answer() throws Exception {
         Wrapper absent = status("postgres://postgres:s3cret@127.0.0.1:" + server.port() + "/x");
 

@@ -86,7 +86,7 @@ public final class PostgresLocks implements Locks {
                 builder.announcement,
                 builder.application == null ? Applications.ofThisJvm() : builder.application);
         this.jobRecords = builder.keepsLedger || builder.storesJobs
-                ? new PostgresJobRecords(connector, settings, time, session::generation)
+                ? new PostgresJobRecords(connector, settings, time, session)
                 : JobRecords.none(new Condition.Problem(
                         "JOBS_NOT_STORED", "Postgres stores records of jobs only on request.", builder.jobRecordsHint));
         session.start();

@@ -104,6 +104,16 @@ final class FormerTicksTest {
     }
 
     @Test
+    void a_strangers_table_off_the_search_path_is_left_alone() throws SQLException {
+        create("elsewhere");
+        oldNodeBegan("elsewhere", earlier);
+        database.execute("create role other_%s; alter table elsewhere.highlander_ticks owner to other_%s"
+                .formatted(database.name, database.name));
+
+        assertThat(node().enterFormerTicks(KEY, DAILY, 5).orElseThrow()).isAfter(earlier);
+    }
+
+    @Test
     void a_table_that_no_old_node_has_used_may_be_missing_or_forbidden() throws SQLException {
         database.execute("revoke all on highlander_ticks from " + database.role);
         JobRecords records = node();

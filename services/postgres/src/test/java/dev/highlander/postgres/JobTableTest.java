@@ -92,6 +92,16 @@ final class JobTableTest {
     }
 
     @Test
+    void a_call_before_the_ledger_exists_makes_no_table_elsewhere() throws Exception {
+        mayCreateIn("public");
+        JobRecords records =
+                database.nodes.open(database.builder("a").ledger("ops")).jobRecords();
+
+        assertThatThrownBy(records::absence).hasMessageContaining("no ledger yet");
+        assertThat(schemas()).isEmpty();
+    }
+
+    @Test
     void of_two_tables_a_namespace_keeps_the_one_with_its_records() throws Exception {
         mayCreateIn("older", "newer");
         create("older");

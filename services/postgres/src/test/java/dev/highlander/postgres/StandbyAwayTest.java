@@ -1,14 +1,19 @@
 package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.LocksUnavailableException;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +47,36 @@ final class StandbyAwayTest {
             assertThat(nodes.nobodyElseStarted()).isTrue();
             server.setting("synchronous_standby_names", "");
             assertThat(nodes.awaitStart().term().node()).isEqualTo("b");
+        }
+    }
+
+    @Test
+    void a_jobs_record_does_not_count_as_written_and_leaves_only_one_session_waiting() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18);
+                Nodes nodes = new Nodes(server)) {
+            PostgresLocks locks =
+                    nodes.open(nodes.builder("a").lease(Nodes.STEADY_LEASE).jobRecords());
+            Nodes.awaitReady(locks);
+            assertThat(locks.jobRecords().absence()).isEmpty();
+            Supplier<Boolean> write =
+                    () -> locks.jobRecords().replace(UUID.randomUUID().toString(), "", "one");
+            server.setting("synchronous_standby_names", "away");
+            nodes.execute("checkpoint");
+
+            CompletableFuture<Boolean> cancelled = CompletableFuture.supplyAsync(write);
+            await("a write that waits")
+                    .atMost(Nodes.PATIENCE)
+                    .until(() -> nodes.ask(WAITS.replace("*", "pg_cancel_backend(pid)"))
+                            .equals("1"));
+            assertThatThrownBy(cancelled::join).hasCauseInstanceOf(LocksUnavailableException.class);
+
+            assertThatThrownBy(write::get).hasMessageContaining("waits for a synchronous standby");
+            assertThatThrownBy(write::get).hasMessageContaining("waits for a synchronous standby");
+            assertThat(nodes.ask(WAITS)).isEqualTo("1");
+
+            server.setting("synchronous_standby_names", "");
+            await().atMost(Nodes.PATIENCE).until(() -> nodes.ask(WAITS).equals("0"));
+            assertThat(write.get()).isTrue();
         }
     }
 

@@ -47,6 +47,7 @@ public final class JobConnection implements AutoCloseable {
     private final ThreadPoolExecutor worker;
 
     private volatile Connector.@Nullable Link link;
+    private volatile boolean busy;
     private long session;
     private int backend;
 
@@ -84,7 +85,14 @@ public final class JobConnection implements AutoCloseable {
     <T> T ask(Work<T> work) {
         Future<T> answer;
         try {
-            answer = worker.submit(() -> carryOut(work));
+            answer = worker.submit(() -> {
+                busy = true;
+                try {
+                    return carryOut(work);
+                } finally {
+                    busy = false;
+                }
+            });
         } catch (RejectedExecutionException e) {
             throw closed(e);
         }
@@ -214,13 +222,12 @@ public final class JobConnection implements AutoCloseable {
     /** Does not wait for the server. Calls that are under way fail. */
     @Override
     public void close() {
-        boolean idle = worker.getCompletedTaskCount() == worker.getTaskCount();
         for (Runnable waiting : worker.shutdownNow()) {
             ((Future<?>) waiting).cancel(false);
         }
         connector.cancel();
         Connector.Link present = link;
-        if (idle && present != null) {
+        if (!busy && present != null) {
             try {
                 present.close(); // otherwise the server logs a broken connection
             } catch (SQLException e) {

@@ -25,6 +25,7 @@ final class JobTable {
     private final Namespace namespace;
     private final String hash;
     private final boolean visitor;
+    private final boolean needsLedger;
     private final long lockMillis;
     private @Nullable TableAccess found;
 
@@ -32,11 +33,19 @@ final class JobTable {
         T of(String table) throws SQLException;
     }
 
-    /** A {@code visitor} creates no table, and needs only the right to read. */
-    JobTable(Namespace namespace, boolean visitor, long lockMillis) {
+    enum User {
+        NODE,
+        /** Uses no table before the ledger exists, because the ledger may get another schema. */
+        NODE_WITH_LEDGER,
+        /** Creates no table, and needs only the right to read. */
+        VISITOR
+    }
+
+    JobTable(Namespace namespace, User user, long lockMillis) {
         this.namespace = namespace;
         this.hash = Channels.hash(namespace);
-        this.visitor = visitor;
+        this.visitor = user == User.VISITOR;
+        this.needsLedger = user == User.NODE_WITH_LEDGER;
         this.lockMillis = lockMillis;
     }
 
@@ -46,6 +55,12 @@ final class JobTable {
         }
         found = null;
         LedgerAdmission.Found ledger = LedgerAdmission.only(connection, namespace);
+        if (ledger == null && needsLedger) {
+            throw new RefusedException(new Problem(
+                    "LEDGER_MISSING",
+                    "There is no ledger yet, so the place for the records of jobs is unknown.",
+                    "See the log for the reason why this node has not connected."));
+        }
         TableAccess access = find(connection, ledger);
         if (!access.exists() && access.creates() && !visitor) {
             try {
@@ -74,7 +89,8 @@ final class JobTable {
     }
 
     /** Returns the table, or the place for it. Of several, the one with this namespace's rows counts, or else the oldest. */
-    private TableAccess find(Connection connection, LedgerAdmission.@Nullable Found ledger) throws SQLException {
+    private TableAccess find(Connection connection, LedgerAdmission.@Nullable Found ledger)
+            throws SQLException, RefusedException {
         if (ledger != null) {
             return TableAccess.of(connection, SideTables.JOBS.in(ledger.table().schema()));
         }

@@ -5,6 +5,8 @@ import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.session.JobTable.User;
+import dev.highlander.spi.NoteBoard;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +14,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The records of jobs in Postgres: {@link JobTable} and {@link TickTable}, on one {@link JobConnection}. */
@@ -25,43 +26,58 @@ public final class PostgresJobRecords implements JobRecords, AutoCloseable {
     private final JobTable jobs;
     private final @Nullable TickTable ticks;
     private final Time time;
+    /** The session that creates the ledger, if this node keeps one. */
+    private final @Nullable PostgresSession keeper;
 
-    /** For a node. {@code sessions} changes with each session of its locks. */
-    public PostgresJobRecords(Connector connector, SessionSettings settings, Time time, LongSupplier sessions) {
-        this.connection =
-                new JobConnection(connector, NAME + " " + settings.node().name(), settings.lease(), sessions);
-        this.jobs = new JobTable(settings.namespace(), false, connection.lockMillis());
+    /** For a node. */
+    public PostgresJobRecords(Connector connector, SessionSettings settings, Time time, PostgresSession session) {
+        this.connection = new JobConnection(
+                connector, NAME + " " + settings.node().name(), settings.lease(), session::generation);
+        this.jobs = new JobTable(
+                settings.namespace(),
+                settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE,
+                connection.lockMillis());
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
+        this.keeper = settings.keepsLedger() ? session : null;
     }
 
     /** For a program that is not a node. */
     public PostgresJobRecords(Connector connector, Namespace namespace) {
         this.connection = new JobConnection(connector, NAME, OF_VISITOR, () -> 0);
-        this.jobs = new JobTable(namespace, true, connection.lockMillis());
+        this.jobs = new JobTable(namespace, User.VISITOR, connection.lockMillis());
         this.ticks = null;
         this.time = Time.system();
+        this.keeper = null;
+    }
+
+    private <T> T ask(JobConnection.Work<T> work) {
+        if (keeper != null) {
+            keeper.awaitAdmission(connection.lockMillis());
+        }
+        return connection.ask(work);
     }
 
     @Override
     public Optional<Problem> absence() {
-        return connection.ask((on, again) -> jobs.absence(on));
+        return ask((on, again) -> jobs.absence(on));
     }
 
     @Override
     public Map<String, String> read(Collection<String> ids) {
         List<String> copy = List.copyOf(ids);
-        return connection.ask((on, again) -> jobs.read(on, copy));
+        return ask((on, again) -> jobs.read(on, copy));
     }
 
     @Override
     public Map<String, String> readAll() {
-        return connection.ask((on, again) -> jobs.read(on, null));
+        return ask((on, again) -> jobs.read(on, null));
     }
 
     @Override
     public boolean replace(String id, String expected, String text) {
-        return connection.ask((on, again) -> certain(jobs.replace(on, id, expected, text), again));
+        NoteBoard.check(id, text);
+        return ask((on, again) -> certain(jobs.replace(on, id, expected, text), again));
     }
 
     @Override
@@ -69,14 +85,13 @@ public final class PostgresJobRecords implements JobRecords, AutoCloseable {
         TickTable table = ticks;
         return table == null
                 ? Optional.empty()
-                : connection.ask((on, again) -> table.enter(on, key, schedule, token, time.instant()));
+                : ask((on, again) -> table.enter(on, key, schedule, token, time.instant()));
     }
 
     @Override
     public boolean beginFormerTick(Key key, String schedule, long token, Instant tick) {
         TickTable table = ticks;
-        return table == null
-                || connection.ask((on, again) -> certain(table.begin(on, key, schedule, token, tick), again));
+        return table == null || ask((on, again) -> certain(table.begin(on, key, schedule, token, tick), again));
     }
 
     /** A repeated write that changes nothing may have met the effect of its own first attempt. */

@@ -39,7 +39,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -77,6 +79,7 @@ public final class PostgresSession implements Runnable {
     private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Question<?>> questions = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<String> texts = new ConcurrentLinkedQueue<>();
+    private final CountDownLatch firstAdmission = new CountDownLatch(1);
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     private volatile @Nullable SessionConnection connection;
@@ -169,8 +172,17 @@ public final class PostgresSession implements Runnable {
     }
 
     /** A number that changes with each new session. */
-    public long generation() {
+    long generation() {
         return connectedAt;
+    }
+
+    /** Waits until a first session has been admitted, but at most {@code millis}. */
+    void awaitAdmission(long millis) {
+        try {
+            boolean unused = firstAdmission.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     public void start() {
@@ -394,6 +406,7 @@ public final class PostgresSession implements Runnable {
             nodeNotes.connected();
             connection = made;
             connectedAt = time.nanos();
+            firstAdmission.countDown();
             lastProblem = null;
             if (!hasConnected) {
                 hasConnected = true;

@@ -65,9 +65,13 @@ public record TableAccess(
     }
 
     /** Whether this role can see a row with that value in the column {@code namespace}. */
-    boolean hasRowsOf(Connection connection, String namespace, long lockMillis) throws SQLException {
+    boolean hasRowsOf(Connection connection, String namespace, long lockMillis) throws SQLException, RefusedException {
         String sql = Query.within(lockMillis, "select '' from " + table.sql() + " where namespace = ? limit 1");
-        return mayRead() && !Query.texts(connection, sql, namespace).isEmpty();
+        try {
+            return mayRead() && !Query.texts(connection, sql, namespace).isEmpty();
+        } catch (SQLException e) {
+            throw explain(connection, e, READ);
+        }
     }
 
     /** Whether the table certainly has no row. This needs no privilege. */

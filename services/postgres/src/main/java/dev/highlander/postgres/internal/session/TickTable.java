@@ -20,6 +20,13 @@ final class TickTable {
     private static final String ON_SEARCH_PATH = "select n.nspname from pg_class c join pg_namespace n"
             + " on n.oid = c.relnamespace where c.relname = 'highlander_ticks' and pg_table_is_visible(c.oid)";
 
+    /** Leaves out the tables of strangers, whose triggers would run with this role's rights. */
+    private static final String OF_KNOWN_OWNERS = "select n.nspname from pg_class c join pg_namespace n"
+            + " on n.oid = c.relnamespace where c.relname = 'highlander_ticks' and c.relkind = 'r' and c.relpersistence = 'p'"
+            + " and (pg_get_userbyid(c.relowner) = current_user"
+            + " or c.relowner in (select relowner from pg_class where relname = ? and relkind = 'r' and relpersistence = 'p'))"
+            + " order by c.oid";
+
     private final SessionSettings settings;
     private final long lockMillis;
     private @Nullable LedgerTable found;
@@ -99,7 +106,8 @@ final class TickTable {
 
     /**
      * Looks where 0.2.0 does: in the ledger's named schema, or else on the search path. That version uses the application's pool,
-     * which may have another search path. So a table in any schema comes first if it has rows of this namespace.
+     * which may have another search path. So a table in another schema comes first if only it has rows of this
+     * namespace.
      */
     private @Nullable LedgerTable find(Connection connection) throws SQLException, RefusedException {
         String schema = settings.schema() != null ? settings.schema() : Query.one(connection, ON_SEARCH_PATH);
@@ -112,7 +120,9 @@ final class TickTable {
             usual.add(SideTables.TICKS.created(connection, ledger.table(), lockMillis));
         }
         List<TableAccess> all = new ArrayList<>(usual);
-        all.addAll(SideTables.TICKS.everywhere(connection));
+        for (String other : Query.texts(connection, OF_KNOWN_OWNERS, LedgerTable.nameOf(settings.namespace()))) {
+            all.add(TableAccess.of(connection, SideTables.TICKS.in(other)));
+        }
         for (TableAccess each : all) {
             if (each.hasRowsOf(connection, settings.namespace().name(), lockMillis)) {
                 return each.table();

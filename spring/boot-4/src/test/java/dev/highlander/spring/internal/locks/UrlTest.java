@@ -109,6 +109,22 @@ class UrlTest {
     }
 
     @Test
+    void postgres_stores_records_of_jobs_on_request_and_otherwise_names_the_property() {
+        PostgresServer server = PostgresServer.shared(18);
+        String url = server.url(server.newDatabase());
+        String property = "highlander.postgres.job-records=true";
+
+        application(url)
+                .run(context -> assertThat(
+                                context.getBean(Locks.class).jobRecords().absence())
+                        .hasValueSatisfying(why -> assertThat(why.remedy()).contains(property)));
+        application(url, property)
+                .run(context -> assertThat(
+                                context.getBean(Locks.class).jobRecords().absence())
+                        .isEmpty());
+    }
+
+    @Test
     void a_url_without_a_value_is_refused() {
         assertRefused(application(""), "highlander.url is empty", "set that variable");
         assertRefused(
