@@ -46,7 +46,10 @@ public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> un
         return reader.history(Time.system());
     }
 
-    /** Reads only the store, which takes no wait for nodes. */
+    /**
+     * Reads only the store, which takes no wait for nodes. An absent store is not a gap here: most namespaces have no jobs, and SQL
+     * databases do not tell a missing table from a forbidden one.
+     */
     public static History readStored(LockService service) throws InterruptedException {
         return new Reader(service::visitJobRecords).history(Time.system());
     }
@@ -103,10 +106,10 @@ public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> un
                 }
                 return absence;
             });
-            unstored.filter(JobLog::isUnwanted).ifPresent(why -> gaps.add("The stored jobs can't be read. " + why));
         }
 
         void askNodes(Asking asking) throws InterruptedException {
+            unstored.filter(JobLog::isUnwanted).ifPresent(why -> gaps.add("The stored jobs can't be read. " + why));
             try {
                 List<String> silent = asking.ask();
                 if (unstored.isPresent()) {
