@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -183,6 +184,23 @@ class StartAndHistoryTest {
         assertThat(history.err).contains("Only the jobs of running nodes are known");
         ask(url, "history", "--succeeded-within", "1h").has(1, "invoices succeeded at", "Latest entry: failed, on a");
         ask(url, "history", "--job", "invoices", "--succeeded-within", "1h").has(0, "invoices succeeded at");
+    }
+
+    /** A node on Postgres drops texts if a hundred wait, and jobs were once missing without a word. */
+    @Test
+    void the_history_has_more_jobs_than_a_node_can_tell_at_once() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String url = server.libpqUrl(server.newDatabase());
+        holder(
+                url,
+                job("first", run -> {}),
+                IntStream.range(1, 500)
+                        .mapToObj(n -> job("job-" + n, run -> {}))
+                        .toArray(JobSpec[]::new));
+
+        assertThat(JobStatus.allOf(url))
+                .hasSize(500)
+                .allSatisfy(job -> assertThat(job.next()).isPresent());
     }
 
     @Test

@@ -4,7 +4,10 @@ import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.Sentences;
 import dev.highlander.internal.hint.Survey;
 import dev.highlander.internal.job.RunNowMessage.Find;
+import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
@@ -18,9 +21,12 @@ import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * The jobs of a whole namespace, read from the store and from the nodes that store nothing. Reading blocks, and throws
@@ -32,6 +38,8 @@ import java.util.UUID;
  */
 public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> unasked, List<String> gaps) {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
+    /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
+    private static final int BATCH = 40;
 
     /** Reads for a visitor. */
     public static History read(LockService service, KeyDirectory directory) throws InterruptedException {
@@ -130,15 +138,35 @@ public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> un
 
         List<String> poll(Requester requester, Survey survey) throws InterruptedException {
             String call = UUID.randomUUID().toString();
-            List<String> questions = new ArrayList<>(List.of(JobBook.ASK_ALL));
-            // Other nodes may have a store that this reader can't see. Their jobs must not just be missing.
-            unstored.ifPresent(why -> questions.add(RunNowMessage.write(new Find(call, Optional.empty()))));
-            Requester.Poll poll = requester.poll(questions, survey, Optional.empty());
-            poll.texts().forEach(known::heard);
-            for (Offer offer : Offer.in(poll.texts(), call)) {
-                known.offered(offer, unstored.map(Problem::toString).orElse(""));
+            Requester.Poll list = requester.poll(
+                    List.of(RunNowMessage.write(new Find(call, Optional.empty()))), survey, Optional.empty());
+            List<Offer> offers = Offer.in(list.texts(), call);
+            fetch(
+                    offers.stream()
+                            .filter(offer -> offer.kept() == Kept.TOLD)
+                            .map(offer -> JobRecord.idOf(offer.key(), offer.job()))
+                            .collect(Collectors.toCollection(LinkedHashSet::new)),
+                    requester,
+                    survey);
+            offers.forEach(offer -> known.offered(offer, unstored.map(Problem::toString)));
+            return list.silent();
+        }
+
+        /** Asks for the records in {@code missing}, and gives up when a whole batch stays unanswered twice. */
+        void fetch(Set<String> missing, Requester requester, Survey survey) throws InterruptedException {
+            int inVain = 0;
+            while (!missing.isEmpty() && inVain < 2) {
+                List<String> questions = MessageCodec.texts(missing.stream()
+                        .limit(BATCH)
+                        .map(id -> JobBook.question(id, Stamp.NONE))
+                        .toList());
+                int before = missing.size();
+                for (String text :
+                        requester.poll(questions, survey, Optional.empty()).texts()) {
+                    known.heard(text).ifPresent(missing::remove);
+                }
+                inVain = missing.size() < before ? 0 : inVain + 1;
             }
-            return poll.silent();
         }
 
         History history(Time time) {

@@ -26,10 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread at a time uses the store, and only while there is work. Results return to the agenda of the jobs.
  */
 final class JobBook {
-    /** The first word of a question to other nodes. An id and the stamp that the asker has follow, or a star for all records. */
+    /** The first word of a question to other nodes. An id and the stamp that the asker has follow. */
     static final String ASK = "job-ask";
-
-    static final String ASK_ALL = ASK + " *";
 
     private static final long RETRY_NANOS = 500_000_000L;
     private static final long ABSENT_FOR_NANOS = 10_000_000_000L;
@@ -191,12 +189,13 @@ final class JobBook {
     /** Asks the other nodes for later records of these jobs. */
     void ask(Collection<OpenJob> jobs) {
         send(MessageCodec.texts(jobs.stream()
-                .map(job -> {
-                    Stamp known = job.told().map(SharedRecord::stamp).orElse(Stamp.NONE);
-                    return MessageCodec.message(
-                            ASK, job.id(), Long.toString(known.token()), Long.toString(known.version()), known.id());
-                })
+                .map(job ->
+                        question(job.id(), job.told().map(SharedRecord::stamp).orElse(Stamp.NONE)))
                 .toList()));
+    }
+
+    static String question(String id, Stamp known) {
+        return MessageCodec.message(ASK, id, Long.toString(known.token()), Long.toString(known.version()), known.id());
     }
 
     boolean send(List<String> texts) {

@@ -48,23 +48,23 @@ final class KnownJobs {
         return problem.endsWith(DAMAGED);
     }
 
-    /** Takes any text that a node has sent. */
-    void heard(String text) {
-        if (JobRecord.isOne(text)) {
-            read(text, false)
-                    .ifPresent(known -> byId.merge(
-                            known.record.id(), known, (one, other) -> other.stamp.isAfter(one.stamp) ? other : one));
-        }
+    /** Takes any text that a node has sent. Returns the id of the record in it. */
+    Optional<String> heard(String text) {
+        Optional<Known> told = JobRecord.isOne(text) ? read(text, false) : Optional.empty();
+        told.ifPresent(known ->
+                byId.merge(known.record.id(), known, (one, other) -> other.stamp.isAfter(one.stamp) ? other : one));
+        return told.map(known -> known.record.id());
     }
 
-    /** Takes a job that a node has, after all records. {@code whyUnread} says why the reader has no store. */
-    void offered(Offer offer, String whyUnread) {
+    /** Takes a job that a node has, after all records. {@code whyUnread} says why the reader has read no store. */
+    void offered(Offer offer, Optional<String> whyUnread) {
         JobRecord blank = JobRecord.blank(offer.key(), offer.job());
         Known known = byId.getOrDefault(blank.id(), new Known(blank, Stamp.NONE, false, Optional.empty()));
         boolean stored = offer.kept() == Kept.STORED;
         Optional<String> problem = known.problem;
-        if (stored) {
-            problem = Optional.of(offer.node() + " stores the record, and this program can't read it. " + whyUnread);
+        if (stored && whyUnread.isPresent()) {
+            problem = Optional.of(
+                    offer.node() + " stores the record, and this program can't read it. " + whyUnread.get());
         } else if (offer.kept() == Kept.TOLD && known.record.term() == 0) {
             problem = Optional.of(offer.node() + " has a record that has not arrived, or can't be read. Ask again.");
         }

@@ -190,8 +190,6 @@ public final class NodeJobs {
                 agenda.execute(() -> JobRecord.parse(text)
                         .ifPresent(record ->
                                 withId(record.id()).forEach(job -> job.hear(SharedRecord.of(job.id(), text), record))));
-            } else if (text.equals(JobBook.ASK_ALL)) { // at once, because the asker stops listening after its roll call
-                MessageCodec.read(text, this::answers).forEach(book::send);
             } else if (text.startsWith(JobBook.ASK + " ")) {
                 agenda.execute(() -> MessageCodec.read(text, this::answers).forEach(book::send));
             } else if (text.startsWith("job-")) {
@@ -203,14 +201,12 @@ public final class NodeJobs {
             if (!words[0].equals(JobBook.ASK)) {
                 return null;
             }
-            boolean all = words[1].equals("*");
-            Stamp known = all ? Stamp.NONE : new Stamp(Long.parseLong(words[2]), Long.parseLong(words[3]), words[4]);
-            return (all ? open() : withId(words[1]))
-                    .stream()
-                            .flatMap(job -> job.told().stream())
-                            .filter(told -> told.stamp().isAfter(known))
-                            .map(SharedRecord::text)
-                            .toList();
+            Stamp known = new Stamp(Long.parseLong(words[2]), Long.parseLong(words[3]), words[4]);
+            return withId(words[1]).stream()
+                    .flatMap(job -> job.told().stream())
+                    .filter(told -> told.stamp().isAfter(known))
+                    .map(SharedRecord::text)
+                    .toList();
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
 import dev.highlander.internal.job.RunNowMessage.Ticket;
+import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -54,6 +55,12 @@ class KnownJobsTest {
     }
 
     @Test
+    void the_question_for_a_record_keeps_its_form() {
+        assertThat(JobBook.question(ID, new Stamp(7, 3, "x")))
+                .isEqualTo("job-ask 9409989c-e49b-3de8-bdbf-eb65971c6409 7 3 x");
+    }
+
+    @Test
     void the_latest_stamp_wins_in_any_order() {
         known.stored(ID, sample);
         known.heard(sample.replace("hourly", "daily").replace("stamp 7 3", "stamp 8 1"));
@@ -92,10 +99,11 @@ class KnownJobsTest {
 
     @Test
     void a_record_that_a_node_has_and_the_reader_lacks_is_reported() {
-        known.offered(new Offer("7", new Ticket("8", 5), "a", KEY, "invoices", true, Kept.TOLD), "");
+        known.offered(new Offer("7", new Ticket("8", 5), "a", KEY, "invoices", true, Kept.TOLD), Optional.empty());
         assertThat(only().problem().orElseThrow()).contains("has not arrived");
 
-        known.offered(new Offer("7", new Ticket("8", 5), "b", KEY, "invoices", true, Kept.STORED), "No right.");
+        known.offered(
+                new Offer("7", new Ticket("8", 5), "b", KEY, "invoices", true, Kept.STORED), Optional.of("No right."));
         assertThat(only().problem().orElseThrow()).contains("b stores the record", "No right.");
     }
 }

@@ -41,7 +41,7 @@ public record RequestReport(
         return new RequestReport(
                 outcome(request.action(), receipt),
                 receipt.nodes(),
-                isHandover || isRun ? null : receipt.lasting(),
+                (isHandover || isRun) ? null : receipt.lasting(),
                 receipt.message() + hint,
                 receipt.warnings(),
                 receipt.busy(),
