@@ -83,10 +83,10 @@ final class Setbacks {
         SortedMap<String, T> batch = new TreeMap<>();
         all.entrySet().stream()
                 .filter(each -> !suspects.containsKey(each.getKey()))
-                .limit(rules.batch())
+                .limit(rules.batch(kind))
                 .forEach(each -> batch.put(each.getKey(), each.getValue()));
         if (batch.isEmpty() && allow(kind, now)) {
-            int size = rules.batch();
+            int size = rules.batch(kind);
             for (Map.Entry<String, Integer> suspect : suspects.entrySet()) {
                 T value = all.get(suspect.getKey());
                 if (value != null && batch.size() < Math.min(size, suspect.getValue())) {

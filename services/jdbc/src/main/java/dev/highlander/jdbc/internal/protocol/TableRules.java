@@ -13,6 +13,8 @@ public class TableRules {
     private static final long SECOND = 1_000_000_000L;
     /** A request with this many keys takes a tenth of a second on a busy server. */
     private static final int LARGEST_BATCH = 500;
+    /** A find mostly reads. Oracle takes no more values in a list, and SQL Server no more rows in an insert. */
+    private static final int LARGEST_FIND = 1000;
 
     private final Lease lease;
 
@@ -96,8 +98,9 @@ public class TableRules {
     }
 
     /** The most keys in one request. A short lease has a short reply limit, so it needs small batches. */
-    final int batch() {
-        return (int) Math.max(10, Math.min(LARGEST_BATCH, lease.length().toMillis() / 10));
+    final int batch(Class<? extends Request> kind) {
+        int largest = kind == Request.Find.class ? LARGEST_FIND : LARGEST_BATCH;
+        return (int) Math.max(10, Math.min(largest, lease.length().toMillis() / 10));
     }
 
     /** How long a request may take. There is time for a slow log-in unless a lease or a close depends on the reply. */

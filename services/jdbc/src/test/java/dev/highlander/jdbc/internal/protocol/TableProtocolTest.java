@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import dev.highlander.jdbc.internal.protocol.SimTables.State;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -9,8 +10,11 @@ import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -243,6 +247,95 @@ final class TableProtocolTest {
         assertThat(all(Action.Grant.class)).hasSize(1);
         pass(L);
         assertThat(all(Action.Grant.class)).hasSize(2);
+    }
+
+    /** Lets another run take the keys, each with the token 7. */
+    private void otherTakes(List<String> keys) {
+        Map<String, String> names = new TreeMap<>();
+        Map<String, Tokens> tokens = new TreeMap<>();
+        for (String key : keys) {
+            names.put(key, key);
+            tokens.put(key, new Tokens(0, 7));
+        }
+        other(new Request.Enter("other"));
+        other(new Request.Find(names));
+        other(new Request.Take("other", tables.incarnation(), 0, tokens));
+    }
+
+    private void other(Request request) {
+        tables.execute(request, Set.copyOf(tables.runs()), now);
+    }
+
+    private void passWhileOtherLives(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            other(new Request.Beat("other", tables.incarnation(), 0, 0));
+            pass(SECOND);
+        }
+    }
+
+    private List<OptionalLong> previousTokens() {
+        return all(Action.Grant.class).stream().map(Action.Grant::previous).toList();
+    }
+
+    @Test
+    void a_standby_knows_the_term_that_it_has_waited_for() {
+        otherTakes(List.of("a"));
+        on(new Event.Claim(1, "a", "a"));
+        passWhileOtherLives(3);
+
+        other(new Request.Leave("other"));
+        pass(2 * L);
+
+        assertThat(previousTokens()).containsExactly(OptionalLong.of(7));
+    }
+
+    @Test
+    void a_row_from_before_a_failover_names_no_previous_term() {
+        otherTakes(List.of("held", "free"));
+        other(new Request.Release("other", Map.of("free", 7L)));
+        tables.failOver(now, 0); // any number of later terms may be lost
+
+        on(new Event.Claim(1, "held", "held"));
+        on(new Event.Claim(2, "free", "free"));
+        pass(3 * L);
+
+        assertThat(previousTokens()).containsExactly(OptionalLong.empty(), OptionalLong.empty());
+    }
+
+    @Test
+    void a_take_whose_reply_was_lost_is_not_named_as_the_previous_term() {
+        lost = request -> request instanceof Request.Take && count(Request.Take.class) == 1;
+        otherTakes(List.of("a"));
+        on(new Event.Claim(1, "a", "a"));
+        passWhileOtherLives(3);
+
+        other(new Request.Leave("other"));
+        pass(3 * L);
+
+        assertThat(previousTokens()).containsExactly(OptionalLong.empty());
+    }
+
+    @Test
+    void a_thousand_keys_cost_a_standby_and_a_holder_as_many_requests_as_one() {
+        assertThat(new TableProtocolTest().idleRequests(1000)).isEqualTo(new TableProtocolTest().idleRequests(1));
+    }
+
+    /** The requests of five leases as a standby, and of five as the holder. */
+    private List<Integer> idleRequests(int count) {
+        List<String> keys = IntStream.range(0, count).mapToObj(i -> "key-" + i).toList();
+        otherTakes(keys);
+        IntStream.range(0, count).forEach(i -> on(new Event.Claim(i + 1, keys.get(i), keys.get(i))));
+        passWhileOtherLives(20);
+        requests.clear();
+        passWhileOtherLives(50);
+        int asStandby = requests.size();
+
+        other(new Request.Leave("other"));
+        pass(L);
+        assertThat(all(Action.Grant.class)).hasSize(count);
+        requests.clear();
+        pass(5 * L);
+        return List.of(asStandby, requests.size());
     }
 
     @Test
