@@ -63,16 +63,7 @@ final class JobLink {
         }
     }
 
-    private static final class Kept {
-        final Connection connection;
-        final String incarnation;
-        volatile @Nullable JobTable table;
-
-        Kept(Connection connection, String incarnation) {
-            this.connection = connection;
-            this.incarnation = incarnation;
-        }
-    }
+    private record Kept(Connection connection, String incarnation, boolean isNew) {}
 
     JobLink(Connector connector, Namespace namespace, String node) {
         this.connector = connector;
@@ -93,9 +84,11 @@ final class JobLink {
         boolean isIntact = false;
         try {
             T result = run(own.connection, limit, () -> {
-                JobTable table = own.table == null ? new JobTable(own.connection, place, namespace) : own.table;
-                own.table = table;
-                return work.on(Objects.requireNonNull(table));
+                JobTable table = new JobTable(own.connection, place, namespace);
+                if (own.isNew) {
+                    table.refuseReplica(connector.where());
+                }
+                return work.on(table);
             });
             isIntact = true;
             return result;
@@ -103,7 +96,7 @@ final class JobLink {
             isIntact = e.kind == Failure.Kind.REFUSED;
             throw e;
         } finally {
-            kept.set(isIntact ? own : null);
+            kept.set(isIntact ? new Kept(own.connection, own.incarnation, false) : null);
             if (closed) {
                 close();
             }
@@ -119,7 +112,7 @@ final class JobLink {
         if (present != null) {
             logIns.abort(present.connection);
         }
-        return new Kept(logIn(logIns), place.incarnation());
+        return new Kept(logIn(logIns), place.incarnation(), true);
     }
 
     private Connection borrow() throws InterruptedException {

@@ -24,13 +24,14 @@ public final class JobTable {
         T run() throws SQLException, RefusedException;
     }
 
-    /** Refuses a replica. A URL with several hosts may lead to another server than the node's first connection. */
-    public JobTable(Connection connection, TablePlace place, Namespace namespace)
-            throws SQLException, RefusedException {
+    public JobTable(Connection connection, TablePlace place, Namespace namespace) throws SQLException {
         this.statements = Statements.at(connection, place);
         this.texts = new TextTable(statements, NAME, "job_id", KeyId.of(namespace));
-        var unused = Admission.checkRole(
-                statements, String.valueOf(connection.getMetaData().getURL()));
+    }
+
+    /** A URL with several hosts may lead to another server than the node's first connection. */
+    public void refuseReplica(String url) throws SQLException, RefusedException {
+        var unused = Admission.checkRole(statements, url);
     }
 
     /** Says why the table can't be used. A node creates a missing table if it may. A visitor only has to be able to read. */
