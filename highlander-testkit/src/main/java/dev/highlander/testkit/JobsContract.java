@@ -4,21 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.Highlander;
+import dev.highlander.WhenStuck;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
+import dev.highlander.time.Time;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -30,6 +43,8 @@ abstract class JobsContract {
     abstract Locks open(String node) throws Exception;
 
     abstract Locks openInAnotherNamespace(String node) throws Exception;
+
+    protected abstract Duration patience();
 
     abstract Key key(String text);
 
@@ -126,6 +141,56 @@ abstract class JobsContract {
         }
         assertThatIllegalArgumentException().isThrownBy(() -> records.replace("report", "", "text"));
         assertThat(records.readAll()).isEmpty();
+    }
+
+    @Test
+    void a_job_catches_up_once_after_all_nodes_were_down() throws Exception {
+        List<Locks> nodes = List.of(open("a"), open("b"), open("c"));
+        Instant midnight = Instant.parse("2026-01-01T00:00:00Z");
+        BlockingQueue<String> runs = new LinkedBlockingQueue<>();
+        List<Integer> minutesOfStarts = List.of(10, 190, 200);
+        List<List<String>> runsOfNodes = List.of(List.of("started"), List.of("tick 180", "started"), List.of("started"));
+        Schedule hourly = Schedule.cron("@hourly");
+        JobSpec report = JobSpec.of(
+                        "report",
+                        hourly,
+                        run -> runs.add("tick " + Duration.between(midnight, run.tick()).toMinutes()))
+                .catchUp(Duration.ofDays(1));
+        JobSpec strict = JobSpec.of("strict", hourly, run -> runs.add("too late"));
+        JobSpec marker = JobSpec.of("marker", Schedule.oncePerTerm(), run -> runs.add("started"));
+
+        for (int i = 0; i < nodes.size(); i++) {
+            var unused = records(nodes.get(i));
+            Locks locks = at(midnight.plus(Duration.ofMinutes(minutesOfStarts.get(i))), nodes.get(i));
+            List<String> seen = new ArrayList<>();
+            try (Highlander node = Highlander.with(locks).withoutShutdownHook().whenStuck(WhenStuck.REPORT)) {
+                node.start(node.jobs(key("jobs").toString(), report, strict, marker));
+                while (seen.size() < runsOfNodes.get(i).size()) {
+                    seen.add(String.valueOf(runs.poll(patience().toNanos(), TimeUnit.NANOSECONDS)));
+                }
+            }
+            nodes.get(i).close();
+            runs.drainTo(seen);
+            assertThat(seen).as("node %s", i).containsExactlyInAnyOrderElementsOf(runsOfNodes.get(i));
+        }
+    }
+
+    /** Returns the same locks with a wall clock that shows {@code now}. */
+    private static Locks at(Instant now, Locks locks) {
+        Time real = locks.time();
+        Duration shift = Duration.between(real.instant(), now);
+        Time shifted = with(Time.class, real, "instant", () -> real.instant().plus(shift));
+        return with(Locks.class, locks, "time", () -> shifted);
+    }
+
+    private static <T> T with(Class<T> type, T real, String method, Supplier<Object> result) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, called, values) -> {
+            try {
+                return called.getName().equals(method) ? result.get() : called.invoke(real, values);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+        }));
     }
 
     @Test

@@ -98,6 +98,7 @@ public abstract class LocksContract extends JobsContract {
     protected abstract Locks open(String node, Namespace namespace) throws Exception;
 
     /** The longest wait for anything that must happen. The default is twenty seconds. */
+    @Override
     protected Duration patience() {
         return Duration.ofSeconds(20);
     }

@@ -127,6 +127,32 @@ class DirectoryOfTwoUsersTest {
     }
 
     @Test
+    void no_record_of_a_job_is_lost_between_two_racing_users() throws IOException {
+        Path directory = directory("770");
+        assertThat(ben.does("history", directory)).isEqualTo("JOBS_NOT_STORED");
+        anna.does("record", directory);
+
+        anna.begin("record", directory);
+        ben.begin("record", directory);
+
+        assertThat(List.of(anna.result(), ben.result())).containsOnly("recorded");
+        assertThat(ben.does("history", directory)).hasSize(150);
+    }
+
+    @Test
+    void a_user_who_may_only_read_the_records_of_jobs_sees_them_and_stores_none() throws IOException {
+        Path directory = directory("770");
+        anna.does("record", directory);
+        Path jobs = chmod(only(directory, "jobs-*"), "750");
+
+        assertThat(ben.does("record", directory)).contains(jobs.toString(), "chmod -R g+rwX", "JOBS_DENIED");
+        assertThat(ben.does("history", directory)).hasSize(50);
+
+        chmod(only(jobs, "*.txt"), "600");
+        assertThat(ben.does("history", directory)).contains("LocksUnavailableException", "JOBS_DENIED");
+    }
+
+    @Test
     void a_lock_file_of_an_earlier_version_is_a_problem_with_a_remedy() throws IOException {
         Path directory = directory("770");
         anna.does("take", directory);

@@ -4,6 +4,7 @@ import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Hold;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Loss;
@@ -90,6 +91,12 @@ final class OtherUser implements AutoCloseable {
                         .toCompletableFuture()
                         .get();
             case "count" -> count(notes);
+            case "record" -> record(locks.jobRecords());
+            case "history" ->
+                new FileService(Namespace.DEFAULT, locks.directory())
+                        .visitJobRecords(records -> records.absence()
+                                .map(Condition.Problem::code)
+                                .orElseGet(() -> records.readAll().getOrDefault(NOTE, "")));
             case "say" -> say(locks.directory());
             default -> throw new IllegalArgumentException(command);
         };
@@ -107,6 +114,15 @@ final class OtherUser implements AutoCloseable {
                     notes.replace(NOTE, seen, seen + "x").toCompletableFuture().get() ? 1 : 0;
         }
         return "counted";
+    }
+
+    /** Makes a job's record longer by fifty characters, one at a time. */
+    private static String record(JobRecords records) {
+        for (int written = 0; written < 50 && records.absence().isEmpty(); ) {
+            String seen = records.read(List.of(NOTE)).getOrDefault(NOTE, "");
+            written += records.replace(NOTE, seen, seen + "x") ? 1 : 0;
+        }
+        return records.absence().map(Object::toString).orElse("recorded");
     }
 
     private static String say(Path directory) throws InterruptedException {

@@ -7,10 +7,12 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
-/** A database that gives the name of another product. */
+/** Data sources that give the name of another product, fail, or are watched. */
 final class StandIn {
     private StandIn() {}
 
@@ -21,6 +23,35 @@ final class StandIn {
                 (self, method, arguments) -> method.getName().equals("getConnection")
                         ? named(DriverManager.getConnection(url), product, translate)
                         : false);
+    }
+
+    interface Watcher {
+        void executed(String sql) throws SQLException;
+    }
+
+    /** {@code watcher} gets each prepared statement after the database has executed it. */
+    static DataSource watched(String url, Watcher watcher) {
+        return proxy(DataSource.class, (self, method, arguments) -> switch (method.getName()) {
+            case "getConnection" -> watched(DriverManager.getConnection(url), watcher);
+            case "getLoginTimeout" -> 0;
+            default -> false;
+        });
+    }
+
+    private static Connection watched(Connection real, Watcher watcher) {
+        return proxy(Connection.class, (self, method, arguments) -> {
+            Object made = call(real, method, arguments);
+            if (!(made instanceof PreparedStatement)) {
+                return made;
+            }
+            return proxy(PreparedStatement.class, (statement, called, values) -> {
+                Object result = call(made, called, values);
+                if (called.getName().equals("execute")) {
+                    watcher.executed((String) arguments[0]);
+                }
+                return result;
+            });
+        });
     }
 
     static DataSource throwing(Exception failure) {

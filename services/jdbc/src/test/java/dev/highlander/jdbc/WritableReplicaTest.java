@@ -1,6 +1,7 @@
 package dev.highlander.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
@@ -52,9 +53,12 @@ final class WritableReplicaTest {
     @Test
     void a_read_only_server_is_refused_although_root_may_write_there() throws Exception {
         Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
-        try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {
+        try (MySqlServer server = MySqlServer.start(Make.MARIADB);
+                JdbcLocks earlier = JdbcLocks.connect(Nodes.settled(server.url()))) {
+            Nodes.awaitCondition(earlier, now -> now.phase() == Phase.READY);
             Administrator.execute(server.url(), "set global read_only = 1");
             assertRefused(server.url());
+            assertThatThrownBy(earlier.jobRecords()::readAll).hasMessageContaining("[READ_ONLY]");
         }
     }
 
