@@ -23,6 +23,7 @@ class TestingGuideTest {
         assertThat(programs)
                 .containsExactly(
                         program("MailRelayTest.java"),
+                        program("NightlyReportTest.java"),
                         program("GrantedByHandTest.java"),
                         program(Path.of("../services/jdbc/" + HERE).toAbsolutePath() + "/OwnDatabaseTest.java"));
     }
