@@ -50,6 +50,7 @@ class ArchitectureTest {
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
             + "|internal\\.hint\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|RollCall)"
             + "|internal\\.shared\\.Gossip"
+            + "|internal\\.job\\.(Job(Machine|Term|Record|Action)|Takeover|Backlog|Turn|ByHand|Ticks|Entries)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";
 
@@ -265,6 +266,13 @@ class ArchitectureTest {
                 SUPERVISOR + ".KillIgnoredException",
                 SUPERVISOR + ".StartFailedException",
                 SUPERVISOR + ".TooManyRestartsException",
+                TOP + ".job.JobSpec",
+                TOP + ".job.JobSpec$Overlap",
+                TOP + ".job.JobStatus",
+                TOP + ".job.RunRecord",
+                TOP + ".job.RunRecord$Outcome",
+                TOP + ".job.Schedule",
+                TOP + ".job.Schedule$Kind",
                 "java.time.Duration",
                 "org.jspecify.annotations.Nullable");
         Set<String> forbidden =

@@ -4,7 +4,6 @@ import static dev.highlander.internal.job.JobRecord.NEVER;
 
 import dev.highlander.internal.job.JobRecord.Ending;
 import dev.highlander.internal.job.Takeover.Found;
-import dev.highlander.job.JobSpec.Overlap;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule.Kind;
@@ -15,28 +14,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one job runs during one term. Events and the wall clock go in, actions come out. Call {@link #step} after each event,
- * and at {@link #wakeAt}.
+ * Decides when one job runs during one term. Events and the wall clock go in, actions come out. Call {@link #held} before each event,
+ * and {@link #step} after it and at {@link #wakeAt}. {@link Takeover} decides where the term begins, and {@link Backlog} which ticks do
+ * not run.
  *
  * <ul>
  *   <li>A run starts only after the record of its beginning is written. So a tick begins at most once.
  *   <li>A term writes the record as soon as it has read it. After that, no write of an earlier term can succeed.
+ *   <li>A term that has met the write of a later one writes no more.
+ *   <li>While the key is uncertain, no tick begins or is accounted for. Another node may be running it.
  *   <li>Nothing begins until the previous run was seen to end, even if it has timed out.
- *   <li>Of several ticks that are due, only the latest runs. The others are accounted for.
- *   <li>A stopping term leaves the ticks that are due to its successor.
+ *   <li>A stopping term leaves the tick that is due to its successor.
  * </ul>
  *
  * <p>This class is not final, so that tests can drop each rule.
  */
 class JobMachine {
-    /** A long run holds up many ticks. They are accounted for in batches, which grow to this length. */
-    private static final long LONGEST_BATCH = 60_000;
+    private static final long READ_AGAIN_MILLIS = 500;
 
     private final JobTerm term;
     private final Takeover takeover;
-    private final Ticks ticks;
+    private final Backlog backlog;
     private final boolean isDelay;
     private final List<JobAction> actions = new ArrayList<>();
+    /** Outcomes that a late write of an earlier term may still disprove. They are reported after this term's first write. */
+    private final List<JobAction> unconfirmed = new ArrayList<>();
 
     private long readAt = 0;
     /** The end of the wait for a better record; {@link JobRecord#NEVER} before the first read. */
@@ -48,41 +50,51 @@ class JobMachine {
     private boolean writing;
     private boolean hasWritten;
 
-    /** The record without the run that is about to begin, while that run waits for its write. */
-    private @Nullable JobRecord beforeBegin;
-
-    private @Nullable RunRecord running;
-    private @Nullable Asked asked;
+    private boolean isHeld;
+    private boolean isAbandoned;
+    private boolean isSuperseded;
     private @Nullable Ending stopping;
 
-    private boolean wasBlocked;
-    /** The latest time at which a run kept this job from beginning. A tick is not late while it waits for a run. */
-    private long blockedAt;
+    private @Nullable Asked asked;
+    private @Nullable Beginning beginning;
+    private @Nullable RunRecord running;
 
-    private long accountAt;
+    private long waitingSince = NEVER;
+    private long endedAt;
     private long lastNow;
+    private boolean hasClockGoneBack;
 
     private record Asked(long at, String by) {}
 
+    /** A run that waits for its write. {@code before} is the record without it, and its lateness counts from {@code time}. */
+    private record Beginning(RunRecord run, JobRecord before, long time) {}
+
     JobMachine(JobTerm term) {
-        this(term, new Takeover(term));
+        this(term, new Takeover(term), new Backlog(term));
     }
 
-    JobMachine(JobTerm term, Takeover takeover) {
+    JobMachine(JobTerm term, Takeover takeover, Backlog backlog) {
         this.term = term;
         this.takeover = takeover;
-        this.ticks = term.ticks();
+        this.backlog = backlog;
         this.isDelay = term.spec().schedule().kind() == Kind.DELAY;
+    }
+
+    /** Says whether this node certainly holds the key. */
+    void held(boolean isCertain) {
+        isHeld = isCertain;
     }
 
     /** Answers a read. Without a store, also call this for each record that another node tells. */
     void found(Found what, long now) {
-        if (record != null) {
+        if (record != null || isAbandoned) {
             return;
         }
         patientUntil = Math.min(patientUntil, now + waitFor(what));
         if (now < patientUntil) {
             readAt = patientUntil;
+        } else if (!isHeld) {
+            readAt = now + READ_AGAIN_MILLIS;
         } else {
             readAt = NEVER;
             adopt(what, now);
@@ -106,71 +118,70 @@ class JobMachine {
 
     private void adopt(Found what, long now) {
         found = what;
-        change(takeover.adopt(what, now, actions));
+        unconfirmed.clear();
+        change(takeover.adopt(what, now, unconfirmed));
+        backlog.restart(present(), now);
     }
 
     /** Answers a write. {@code mayBegin} is false if the table of 0.2.0 has refused the tick that waits for it. */
     void written(boolean mayBegin, long now) {
         writing = false;
         hasWritten = true;
-        RunRecord run = beforeBegin == null ? null : present().open().orElseThrow();
-        if (run == null) {
+        actions.addAll(unconfirmed);
+        unconfirmed.clear();
+        Beginning next = beginning;
+        if (next == null) {
             return;
         }
         if (!mayBegin) {
-            callOff(run, Outcome.UNKNOWN, "another node may have begun it");
-        } else if (now - run.began().orElseThrow().toEpochMilli() > term.latest()) {
-            callOff(run, Outcome.MISSED, "its record was written too late");
+            takeBackBeginning();
+            leaveToOthers(next.run.tick().toEpochMilli());
+        } else if (mayStart(next.time, now)) {
+            beginning = null;
+            running = next.run;
+            actions.add(new JobAction.Start(next.run));
         } else {
-            beforeBegin = null;
-            running = run;
-            accountAt = now;
-            actions.add(new JobAction.Start(run));
+            takeBackBeginning();
         }
     }
 
-    private void callOff(RunRecord run, Outcome outcome, String why) {
-        Ticks.Span tick = Ticks.Span.of(run.tick().toEpochMilli());
-        RunRecord entry = Entries.notRun(tick, outcome, run.byHand(), term.node(), term.token(), why);
-        beforeBegin = null;
-        actions.add(new JobAction.Account(entry));
-        change(present().withOpenAs(entry));
+    /** A write may take long, so the reasons for a run are checked again. */
+    boolean mayStart(long time, long now) {
+        return isHeld && !backlog.isTooLate(time, now);
     }
 
     /** Answers a write that found another record than the one it expected. */
     void conflict(Optional<JobRecord> stored, long now) {
         writing = false;
-        RunRecord run = beforeBegin == null ? null : present().open().orElseThrow();
+        takeBackBeginning();
         if (stored.filter(this::isOfLaterTerm).isPresent()) {
             actions.add(new JobAction.Superseded(stored.get().term()));
-            abandon();
-            dirty = false;
+            isSuperseded = true;
+            abandon(true);
         } else if (!hasWritten) { // a write of an earlier term has arrived late
-            takeBackBegin();
             adopt(new Found(true, stored, Objects.requireNonNull(found).former()), now);
         } else {
             actions.add(new JobAction.Warn("had its record changed by somebody else. This node writes it again."));
             dirty = true;
-            if (run != null
-                    && !run.byHand()
-                    && stored.filter(other -> hasPassed(other, run)).isPresent()) {
-                callOff(run, Outcome.UNKNOWN, "another node may have begun it");
-            }
+            stored.filter(other -> other.term() != term.token()).ifPresent(other -> {
+                leaveToOthers(Math.min(other.due() - 1, now));
+                change(present().withRetryAt(other.retryAt() == present().retryAt() ? other.retryAt() : NEVER));
+            });
         }
     }
 
-    boolean hasPassed(JobRecord other, RunRecord run) {
-        return other.term() != term.token() && other.due() > run.tick().toEpochMilli();
+    private void leaveToOthers(long until) {
+        change(term.pass(present(), until, Outcome.UNKNOWN, "another node may have begun it", actions));
     }
 
-    private void takeBackBegin() {
-        JobRecord before = beforeBegin;
-        if (before != null) {
-            present().open().filter(RunRecord::byHand).ifPresent(run -> {
-                asked = new Asked(run.tick().toEpochMilli(), run.detail());
-            });
-            beforeBegin = null;
-            change(before);
+    private void takeBackBeginning() {
+        Beginning undone = beginning;
+        if (undone != null) {
+            if (undone.run.byHand()) {
+                asked = new Asked(undone.time, undone.run.detail());
+            }
+            beginning = null;
+            change(undone.before);
         }
     }
 
@@ -187,24 +198,25 @@ class JobMachine {
     void ended(Outcome outcome, String detail, long now) {
         RunRecord run = Objects.requireNonNull(running);
         boolean timedOut = run.outcome() == Outcome.TIMED_OUT;
-        if (stopping == null) {
-            skipOverlapping(run, now);
+        if (stopping == null && isHeld) {
+            change(backlog.settle(present(), run, now, actions));
         }
         running = null;
+        endedAt = now;
+        waitingSince = NEVER;
         RunRecord entry = Entries.ended(run, timedOut ? Outcome.TIMED_OUT : outcome, now, timedOut ? "" : detail);
         if (!timedOut) {
             actions.add(new JobAction.Account(entry));
         }
         change(present().withOpenAs(entry));
         if (!run.byHand()) {
-            change(present()
-                    .withRetryAt(term.retryAt(entry, now))
-                    .withDue(isDelay ? ticks.after(now) : present().due()));
+            JobRecord next = isDelay ? present().withDue(term.ticks().after(now)) : present();
+            change(next.withRetryAt(term.retryAt(entry, now)));
         }
     }
 
-    /** Asks for a run outside the schedule. {@code hasTurn} is as for {@link #step}. */
-    ByHand runNow(String asker, boolean hasTurn, long now) {
+    /** Asks for a run outside the schedule. */
+    ByHand runNow(String asker, Turn turn, long now) {
         if (stopping != null) {
             return ByHand.NOT_HERE;
         }
@@ -212,164 +224,154 @@ class JobMachine {
             return ByHand.ALREADY_WAITS;
         }
         asked = new Asked(now, "asked by " + asker);
-        return isBusy() || !hasTurn ? ByHand.WAITS : ByHand.BEGINS;
+        return turn.and(turn()) == Turn.FREE ? ByHand.BEGINS : ByHand.WAITS;
     }
 
     /** Begins an orderly stop. A run whose record is being written still starts. */
     void stop(boolean paused, long now) {
-        RunRecord run = running;
-        if (stopping == null && run != null) {
-            skipOverlapping(run, now);
+        if (stopping == null && record != null && beginning == null && isHeld) {
+            update(backlog.handOver(backlog.settle(present(), running, now, reports())));
         }
         stopping = paused ? Ending.PAUSED : Ending.STOPPED;
     }
 
-    /** Ends the term at once. Nothing starts any more. */
-    void abandon() {
-        stopping = stopping == null ? Ending.STOPPED : stopping;
-        takeBackBegin();
+    /**
+     * Ends this machine at once. Nothing starts any more. A record never says that its term has stopped if the term {@code mayGoOn}
+     * with another machine, as after a restart in place.
+     */
+    void abandon(boolean mayGoOn) {
+        isAbandoned = true;
+        stopping = stopping != null ? stopping : mayGoOn ? Ending.OPEN : Ending.STOPPED;
+        takeBackBeginning();
         readAt = NEVER;
     }
 
-    /** Returns all actions that are due. {@code hasTurn} is false while another job of the group is busy, or the key is uncertain. */
-    List<JobAction> step(boolean hasTurn, long now) {
+    /** Returns all actions that are due. */
+    List<JobAction> step(Turn turn, long now) {
+        if (now < lastNow) {
+            followTheClockBack(now);
+        }
+        lastNow = now;
         if (now >= readAt) {
             readAt = NEVER;
             actions.add(new JobAction.Read());
         }
-        if (record != null) {
-            if (stopping != null) {
-                close(stopping);
-            } else if (beforeBegin == null) {
-                plan(hasTurn, now);
-            }
-            if (dirty && !writing) {
-                dirty = false;
-                writing = true;
-                actions.add(new JobAction.Write(
-                        present(),
-                        beforeBegin == null ? Optional.empty() : present().open()));
-            }
+        if (stopping != null) {
+            close(stopping);
+        } else if (record != null && beginning == null && isHeld) {
+            plan(turn, now);
+        }
+        if (dirty && !writing && mayWrite()) {
+            dirty = false;
+            writing = true;
+            actions.add(new JobAction.Write(
+                    present(), Optional.ofNullable(beginning).map(Beginning::run)));
         }
         List<JobAction> due = List.copyOf(actions);
         actions.clear();
         return due;
     }
 
+    boolean mayWrite() {
+        return !isSuperseded;
+    }
+
+    private void followTheClockBack(long now) {
+        long jump = lastNow - now;
+        readAt = readAt == NEVER ? NEVER : readAt - jump;
+        patientUntil = patientUntil == NEVER ? NEVER : patientUntil - jump;
+        endedAt = Math.min(endedAt, now);
+        hasClockGoneBack = true;
+    }
+
     private void close(Ending how) {
-        Asked request = asked;
-        if (request != null && beforeBegin == null) {
-            asked = null;
-            Ticks.Span tick = Ticks.Span.of(request.at);
-            RunRecord entry =
-                    Entries.notRun(tick, Outcome.MISSED, true, term.node(), term.token(), "its term ended first");
-            actions.add(new JobAction.Account(entry));
-            change(present().with(entry));
+        if (beginning == null) {
+            dropRequest("its term ended first");
         }
-        if (!isBusy() && present().ending() != how) {
-            boolean isNews = dirty
-                    || how == Ending.PAUSED
-                    || !Objects.requireNonNull(found).stored();
-            change(present().by(term.token(), how, term.schedule()));
-            dirty = isNews;
+        if (record != null && turn() == Turn.FREE && present().ending() != how) {
+            record = present().by(term.token(), how, term.schedule());
+            dirty |= how == Ending.PAUSED || !Objects.requireNonNull(found).stored(); // a store is proof without it
         }
     }
 
-    private void plan(boolean hasTurn, long now) {
-        if (now < lastNow) {
-            record = takeover.byThisClock(present(), now, actions);
+    private void dropRequest(String why) {
+        Asked request = asked;
+        if (request != null) {
+            asked = null;
+            RunRecord entry =
+                    Entries.notRun(Ticks.Span.of(request.at), Outcome.MISSED, true, term.node(), term.token(), why);
+            actions.add(new JobAction.Account(entry));
+            if (record != null) {
+                change(present().with(entry));
+            }
         }
-        lastNow = now;
-        blockedAt = wasBlocked ? now : blockedAt;
-        RunRecord run = running;
-        if (run == null) {
-            dropStale(now);
-        } else if (now >= accountAt && skipOverlapping(run, now)) {
-            accountAt = now
-                    + Math.min(LONGEST_BATCH, now - run.began().orElseThrow().toEpochMilli());
+    }
+
+    private void plan(Turn turn, long now) {
+        if (hasClockGoneBack) {
+            hasClockGoneBack = false;
+            update(takeover.byThisClock(present(), now, actions));
+            backlog.restart(present(), now);
         }
-        wasBlocked = run != null || !hasTurn;
-        if (mayBegin()) {
+        boolean isReady = isReady(turn);
+        waitingSince = wantsSince() <= now ? wantsSince() : NEVER;
+        update(backlog.review(present(), running, turn, isReady, now, reports()));
+        if (isReady) {
+            if (asked != null && backlog.isTooLate(asked.at, now)) {
+                dropRequest("no node could begin it in time");
+            }
+            waitingSince = NEVER;
             beginNext(now);
         }
     }
 
-    boolean mayBegin() {
-        return !wasBlocked && !writing;
-    }
-
-    /** Accounts for the ticks that {@code run} has displaced. Returns whether there were any. */
-    private boolean skipOverlapping(RunRecord run, long now) {
-        if (isDelay || present().due() > now) {
-            return false;
-        }
-        boolean waits = term.spec().overlap() == Overlap.WAIT
-                || run.byHand()
-                || run.attempt() > 1
-                || run.tick().toEpochMilli() < term.since();
-        return pass(waits ? latestTick(now) - 1 : now, Outcome.SKIPPED, "an earlier run had not ended");
-    }
-
-    /** Leaves at most one tick due, and drops a tick or a retry that is too late. A delay has no time that it could miss. */
-    private void dropStale(long now) {
-        if (!isDelay && present().due() <= now) {
-            long latest = latestTick(now);
-            if (wasBlocked) {
-                pass(latest - 1, Outcome.SKIPPED, "an earlier run had not ended");
-            }
-            pass(isTooLate(latest, now) ? latest : latest - 1, Outcome.MISSED, "no node could begin it in time");
-        }
-        if (present().retryAt() <= now && isTooLate(present().retryAt(), now)) {
-            actions.add(new JobAction.Warn("is not retried, because no node could do that in time."));
-            change(present().withRetryAt(NEVER));
-        }
-    }
-
-    boolean isTooLate(long time, long now) {
-        return now - Math.max(time, blockedAt) > term.latest();
-    }
-
-    private long latestTick(long now) {
-        return ticks.from(present().due(), now).last();
-    }
-
-    private boolean pass(long until, Outcome outcome, String why) {
-        if (present().due() > until) {
-            return false;
-        }
-        change(takeover.pass(present(), until, outcome, why, actions));
-        return true;
+    /** The answer to a write that is under way would be taken for the answer to the write of the beginning. */
+    boolean isReady(Turn turn) {
+        return running == null && turn == Turn.FREE && !writing;
     }
 
     private void beginNext(long now) {
         JobRecord before = present();
         Asked request = asked;
         long due = before.due();
-        if (request != null && request.at < due) {
+        if (request != null && (request.at < due || now < due)) {
             asked = null;
-            begin(before, request.at, 1, true, request.by, now);
+            begin(before, term.begun(request.at, 1, true, now, request.by), request.at);
         } else if (due <= now) {
-            begin(before.withDue(ticks.after(isDelay ? now : due)).withRetryAt(NEVER), due, 1, false, "", now);
+            JobRecord next = before.withDue(term.ticks().after(isDelay ? now : due));
+            begin(next.withRetryAt(NEVER), term.begun(due, 1, false, now, ""), backlog.timeOf(due));
         } else if (before.retryAt() <= now) {
-            change(before.withRetryAt(NEVER));
-            before.history().stream()
-                    .filter(each -> !each.byHand() && each.attempt() > 0)
-                    .findFirst()
-                    .ifPresent(last -> {
-                        begin(present(), last.tick().toEpochMilli(), last.attempt() + 1, false, "", now);
-                        beforeBegin = before;
-                    });
+            RunRecord last = before.lastRunOfATick().orElse(null);
+            if (last == null) {
+                actions.add(new JobAction.Warn("is not retried, because its record has no room left for the run."));
+                change(before.withRetryAt(NEVER));
+            } else {
+                RunRecord retry = term.begun(last.tick().toEpochMilli(), last.attempt() + 1, false, now, "");
+                begin(before.withRetryAt(NEVER), retry, before.retryAt());
+            }
         }
     }
 
-    private void begin(JobRecord next, long tick, int attempt, boolean byHand, String detail, long now) {
-        beforeBegin = present();
-        change(next.with(Entries.begun(tick, attempt, byHand, term.node(), term.token(), now, detail)));
+    private void begin(JobRecord next, RunRecord run, long time) {
+        beginning = new Beginning(run, present(), time);
+        change(next.with(run));
+    }
+
+    private List<JobAction> reports() {
+        return hasWritten ? actions : unconfirmed;
     }
 
     private void change(JobRecord next) {
         record = next;
         dirty = true;
+    }
+
+    /** Like {@link #change}, for the result of a method that returns its argument if it has nothing to do. */
+    @SuppressWarnings("ReferenceEquality")
+    private void update(JobRecord next) {
+        if (next != record) {
+            change(next);
+        }
     }
 
     private JobRecord present() {
@@ -379,31 +381,26 @@ class JobMachine {
     /** The time of the next {@link #step}, if no event comes first. */
     long wakeAt() {
         JobRecord known = record;
-        if (known == null || stopping != null || beforeBegin != null) {
-            return readAt;
-        }
-        long tick = known.due() > lastNow ? known.due() : isDelay ? NEVER : ticks.after(known.due());
-        if (running != null) {
-            return isDelay ? NEVER : Math.max(tick, accountAt);
-        }
-        return Math.min(tick, known.retryAt() > lastNow ? known.retryAt() : NEVER);
+        boolean plans = stopping == null && beginning == null && isHeld;
+        return known != null && plans ? backlog.wakeAt(known, running, lastNow) : readAt;
     }
 
-    /** Whether a run goes on or is about to start. Other jobs of the group must wait then. */
-    boolean isBusy() {
-        return running != null || beforeBegin != null;
+    /** Whether this job leaves the turn to the other jobs of its group. */
+    Turn turn() {
+        return running != null ? Turn.TAKEN : beginning != null ? Turn.PROMISED : Turn.FREE;
     }
 
-    /** The time since which this job wants to begin. Jobs of a group take their turns in this order. */
+    /** The time since which this job wants to begin. Jobs of a group take their turns in this order, so none of them starves. */
     long wantsSince() {
         JobRecord known = record;
         long scheduled = known == null ? NEVER : Math.min(known.due(), known.retryAt());
-        return asked == null ? scheduled : Math.min(scheduled, asked.at);
+        long wanted = asked == null ? scheduled : Math.min(scheduled, asked.at);
+        return Math.min(waitingSince, Math.max(wanted, endedAt));
     }
 
     /** Whether an orderly stop has nothing left to do. */
     boolean isDone() {
-        return stopping != null && record != null && !isBusy() && !writing && !dirty;
+        return stopping != null && record != null && turn() == Turn.FREE && !writing && !dirty;
     }
 
     /** The record as this term knows it, written or not. Empty until it has been read. */

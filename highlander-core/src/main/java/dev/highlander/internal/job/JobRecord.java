@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastSuccess the latest run that succeeded. It outlasts the history
  * @param owed the earliest tick that was accounted for after that success
  * @param history the newest entry first
+ * @param waited the time until which {@code due} or the retry has waited for a run, when its term stopped; otherwise zero
  */
 public record JobRecord(
         Key key,
@@ -39,7 +40,8 @@ public record JobRecord(
         long retryAt,
         Optional<RunRecord> lastSuccess,
         long owed,
-        List<RunRecord> history) {
+        List<RunRecord> history,
+        long waited) {
     public static final long NEVER = Long.MAX_VALUE;
     public static final int MOST_ENTRIES = 20;
 
@@ -63,6 +65,21 @@ public record JobRecord(
 
     public JobRecord {
         history = List.copyOf(history);
+    }
+
+    /** Makes a record whose next tick has not waited. */
+    public JobRecord(
+            Key key,
+            String name,
+            String schedule,
+            long term,
+            Ending ending,
+            long due,
+            long retryAt,
+            Optional<RunRecord> lastSuccess,
+            long owed,
+            List<RunRecord> history) {
+        this(key, name, schedule, term, ending, due, retryAt, lastSuccess, owed, history, 0);
     }
 
     /** Returns the record of a job that has never run. */
@@ -98,16 +115,27 @@ public record JobRecord(
     }
 
     JobRecord withRetryAt(long time) {
-        return new JobRecord(key, name, schedule, term, ending, due, time, lastSuccess, owed, history);
+        return new JobRecord(key, name, schedule, term, ending, due, time, lastSuccess, owed, history, waited);
+    }
+
+    JobRecord withWaited(long until) {
+        return new JobRecord(key, name, schedule, term, ending, due, retryAt, lastSuccess, owed, history, until);
     }
 
     JobRecord by(long token, Ending how, String ofSchedule) {
-        return new JobRecord(key, name, ofSchedule, token, how, due, retryAt, lastSuccess, owed, history);
+        return new JobRecord(key, name, ofSchedule, token, how, due, retryAt, lastSuccess, owed, history, waited);
     }
 
     /** The run that has begun and was not seen to end. */
     Optional<RunRecord> open() {
         return history.stream().filter(RunRecord::isOpen).findFirst();
+    }
+
+    /** The latest run that nobody has asked for by hand. */
+    Optional<RunRecord> lastRunOfATick() {
+        return history.stream()
+                .filter(each -> !each.byHand() && each.attempt() > 0)
+                .findFirst();
     }
 
     /** Adds an entry. Ticks that did not run join the newest entry if that has the same reason. */
@@ -144,12 +172,13 @@ public record JobRecord(
             dropOldest(entries);
         }
         if (changed.outcome() == Outcome.SUCCEEDED) {
-            return new JobRecord(key, name, schedule, term, ending, due, retryAt, Optional.of(changed), NEVER, entries);
+            return new JobRecord(
+                    key, name, schedule, term, ending, due, retryAt, Optional.of(changed), NEVER, entries, waited);
         }
         long since = changed.byHand() || changed.outcome() == Outcome.SKIPPED
                 ? owed
                 : Math.min(owed, changed.tick().toEpochMilli());
-        return new JobRecord(key, name, schedule, term, ending, due, retryAt, lastSuccess, since, entries);
+        return new JobRecord(key, name, schedule, term, ending, due, retryAt, lastSuccess, since, entries, waited);
     }
 
     /** An open run stays, or a successor would not know that it was lost. */
@@ -212,7 +241,8 @@ public record JobRecord(
                         word(ending),
                         word(due),
                         word(retryAt),
-                        word(owed))
+                        word(owed),
+                        word(waited))
                 + lastSuccess.map(run -> ";" + write(SUCCESS, run)).orElse("");
         List<RunRecord> entries = new ArrayList<>(history);
         while (true) {
@@ -271,7 +301,8 @@ public record JobRecord(
                     millis(words[7]),
                     success,
                     millis(words[8]),
-                    history);
+                    history,
+                    words.length > 9 ? millis(words[9]) : 0);
         });
         return heads.stream().findFirst();
     }

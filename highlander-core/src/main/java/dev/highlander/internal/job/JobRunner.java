@@ -53,6 +53,7 @@ final class JobRunner {
             return;
         }
         try {
+            machine.held(term.isHeld());
             event.run();
         } catch (RuntimeException | Error e) {
             child.end(Exit.failed(e), "a schedule of its key has failed");
@@ -64,25 +65,29 @@ final class JobRunner {
         return time.instant().toEpochMilli();
     }
 
-    private boolean hasTurn() {
-        return term.isHeld() && group.stream().noneMatch(other -> other != this && other.machine.isBusy());
+    static Turn turnOf(List<JobRunner> group) {
+        return group.stream().map(each -> each.machine.turn()).reduce(Turn.FREE, Turn::and);
     }
 
-    void step() {
+    /** Lets the machine act. Returns the turn that the next job of the group finds. */
+    Turn step(Turn turn) {
+        long now = now(); // read first, so that the key was still held at this time
+        boolean isHeld = term.isHeld();
+        machine.held(isHeld);
         if (child.isOver()) {
-            machine.abandon();
+            machine.abandon(child.hasFailed());
         } else if (child.isStopping()) {
-            machine.stop(job.isPaused(), now());
+            machine.stop(job.isPaused(), now);
         }
-        long now = now();
-        List<JobAction> actions = machine.step(hasTurn(), now);
+        List<JobAction> actions = machine.step(turn, now);
         machine.record().ifPresent(job::show);
         actions.forEach(this::perform);
         timer.cancel();
         if (!child.isOver()) {
-            long longest = term.isHeld() ? LONGEST_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
+            long longest = isHeld ? LONGEST_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
             timer = after(Math.min(machine.wakeAt() - now, longest), () -> {});
         }
+        return turn.and(machine.turn());
     }
 
     private Agenda.Timer after(long millis, Runnable event) {
@@ -155,7 +160,7 @@ final class JobRunner {
 
     ByHand runNow(String asker) {
         ByHand answer =
-                child.isStopping() || child.isOver() ? ByHand.NOT_HERE : machine.runNow(asker, hasTurn(), now());
+                child.isStopping() || child.isOver() ? ByHand.NOT_HERE : machine.runNow(asker, turnOf(group), now());
         on(() -> {});
         return answer;
     }
@@ -175,7 +180,7 @@ final class JobRunner {
     /** The child has ended. */
     void finish() {
         try {
-            step();
+            step(Turn.TAKEN);
         } finally {
             finished = true;
             timer.cancel();

@@ -3,7 +3,9 @@ package dev.highlander.internal.job;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.job.Schedule.Kind;
 import dev.highlander.lock.Key;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -39,8 +41,21 @@ record JobTerm(
         return Math.max(late, spec.catchUp().toMillis());
     }
 
-    RunRecord notRun(Ticks.Span ticks, Outcome outcome, String why) {
-        return Entries.notRun(ticks, outcome, false, node, token, why);
+    RunRecord begun(long tick, int attempt, boolean byHand, long now, String detail) {
+        return Entries.begun(tick, attempt, byHand, node, token, now, detail);
+    }
+
+    /** Accounts for the ticks up to and including {@code until} without running them. They end the retries of an earlier tick. */
+    JobRecord pass(JobRecord record, long until, Outcome outcome, String why, List<JobAction> actions) {
+        if (record.due() > until) {
+            return record;
+        }
+        Ticks.Span span = ticks().from(record.due(), until);
+        boolean isDelay = spec.schedule().kind() == Kind.DELAY;
+        RunRecord entry =
+                Entries.notRun(isDelay ? Ticks.Span.of(span.first()) : span, outcome, false, node, token, why);
+        actions.add(new JobAction.Account(entry));
+        return record.with(entry).withDue(ticks().after(span.last())).withRetryAt(JobRecord.NEVER);
     }
 
     /** Returns when to try {@code run} again, or {@link JobRecord#NEVER}. */

@@ -68,10 +68,12 @@ final class JobsChild implements Child {
     /** Lets the jobs of a group act, the one that has waited longest first. Call this on the agenda after each event. */
     void step(List<JobRunner> group) {
         try {
-            group.stream()
-                    .sorted(Comparator.comparingLong(JobRunner::wantsSince))
-                    .toList()
-                    .forEach(JobRunner::step);
+            List<JobRunner> inOrder = new ArrayList<>(group);
+            inOrder.sort(Comparator.comparingLong(JobRunner::wantsSince));
+            Turn turn = JobRunner.turnOf(group);
+            for (JobRunner runner : inOrder) {
+                turn = runner.step(turn);
+            }
         } catch (RuntimeException | Error e) { // a calendar of the user's has failed
             end(Exit.failed(e), "a schedule of its key has failed");
         }
@@ -100,6 +102,11 @@ final class JobsChild implements Child {
     /** Whether no run may start any more. */
     synchronized boolean isOver() {
         return exit != null;
+    }
+
+    /** Whether this child ends by itself. It may then be restarted in the same term. */
+    synchronized boolean hasFailed() {
+        return exit != null && exit.kind() == Exit.Kind.FAILED;
     }
 
     /** Returns false if the run must not start. */

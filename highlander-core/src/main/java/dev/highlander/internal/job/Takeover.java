@@ -51,8 +51,8 @@ class Takeover {
         if (found.stored()) {
             return term.previous().orElse(0) <= record.term();
         }
-        return record.ending() != Ending.OPEN
-                && (record.term() == term.token() || term.previous().orElse(-1) == record.term());
+        return record.term() == term.token() // an earlier child of this term, on this node
+                || (record.ending() != Ending.OPEN && term.previous().orElse(-1) == record.term());
     }
 
     /** Returns the first record of this term, and adds to {@code actions} what has to be reported. */
@@ -67,25 +67,32 @@ class Takeover {
             record = record.withRetryAt(NEVER);
         }
         long former = found.former().orElse(NEVER) < now + HOUR ? found.former().getAsLong() : NEVER;
+        boolean isForgotten =
+                !found.stored() && found.record().isEmpty() && term.previous().isPresent();
+        if (isForgotten && former == NEVER && !schedule.isAnewEachTerm()) {
+            actions.add(
+                    new JobAction.Warn("counts as a new job, because no node has a record of it from the term before."
+                            + " If it is not new, a tick may be lost, or a rate or a delay begins anew."));
+        }
         if (schedule.isAnewEachTerm() || !before.schedule().equals(term.schedule())) {
             record = record.withDue(firstTick(record, former, now)).withRetryAt(NEVER);
         }
         record = byThisClock(record, now, actions);
         if (former != NEVER) {
-            record = pass(record, former, Outcome.UNKNOWN, "a node of 0.2.0 had the key", actions);
+            record = term.pass(record, former, Outcome.UNKNOWN, "a node of 0.2.0 had the key", actions);
         }
         long earlier = term.since() - 1;
         if (!complete && former == NEVER) {
-            record = pass(record, earlier, Outcome.UNKNOWN, "no record of the term before", actions);
+            record = term.pass(record, earlier, Outcome.UNKNOWN, "no record of the term before", actions);
         } else if (before.ending() == Ending.PAUSED && schedule.kind() != Kind.DELAY) {
-            record = pass(record, earlier, Outcome.SKIPPED, "the key was paused", actions);
+            record = term.pass(record, earlier, Outcome.SKIPPED, "the key was paused", actions);
         } else if (!term.spec().runsLateTicks()) {
-            record = pass(record, earlier, Outcome.MISSED, "the job runs no late ticks", actions);
+            record = term.pass(record, earlier, Outcome.MISSED, "the job runs no late ticks", actions);
         }
         return record.by(term.token(), Ending.OPEN, term.schedule());
     }
 
-    private JobRecord withoutOpenRun(JobRecord record, long now, List<JobAction> actions) {
+    JobRecord withoutOpenRun(JobRecord record, long now, List<JobAction> actions) {
         RunRecord open = record.open().orElse(null);
         if (open == null) {
             return record;
@@ -97,9 +104,7 @@ class Takeover {
 
     /** A new job, or one with a changed schedule, has missed nothing. It repeats nothing either. */
     private long firstTick(JobRecord record, long former, long now) {
-        Optional<RunRecord> last = record.history().stream()
-                .filter(each -> !each.byHand() && each.attempt() > 0)
-                .findFirst();
+        Optional<RunRecord> last = record.lastRunOfATick();
         if (schedule.kind() == Kind.CALENDAR) {
             long start = record.schedule().isEmpty() && former != NEVER ? former : term.since();
             return ticks.after(
@@ -133,16 +138,5 @@ class Takeover {
         }
         actions.add(new JobAction.Warn(what + " It goes on by this node's clock. Check the clocks of all nodes."));
         return record.withDue(ticks.after(now)).withRetryAt(NEVER);
-    }
-
-    /** Accounts for the ticks up to and including {@code until} without running them. */
-    JobRecord pass(JobRecord record, long until, Outcome outcome, String why, List<JobAction> actions) {
-        if (record.due() > until) {
-            return record;
-        }
-        Ticks.Span span = ticks.from(record.due(), until);
-        RunRecord entry = term.notRun(schedule.kind() == Kind.DELAY ? Ticks.Span.of(span.first()) : span, outcome, why);
-        actions.add(new JobAction.Account(entry));
-        return record.with(entry).withDue(ticks.after(span.last()));
     }
 }

@@ -149,11 +149,10 @@ final class TermRecord {
     /** Keeps the last record of a term that has ended. After a lost key, it may know more than the store or the other nodes. */
     void leave(JobRecord last) {
         job.remember(last);
-        if (!isStored()
-                && !job.isEchoed()
-                && told().flatMap(Found::record)
-                        .filter(told -> told.term() != last.term())
-                        .isEmpty()) {
+        JobRecord told = told().flatMap(Found::record).orElse(null);
+        if (told != null
+                && told.term() == last.term()
+                && !(job.isEchoed() && told.content().equals(last.content()))) {
             book.tell(job, last);
         }
     }
