@@ -33,6 +33,8 @@ public final class RunRecorder {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 500;
+    /** The code of a lock service that stores no records because nobody has asked for them. */
+    private static final String NOT_ASKED_FOR = "JOBS_NOT_STORED";
 
     private final Locks locks;
     private final @Nullable PostgresRuns ledger;
@@ -129,6 +131,12 @@ public final class RunRecorder {
         }
 
         void begin() {
+            if (earlier == null) { // --once-per has reported this already
+                locks.jobRecords()
+                        .absence()
+                        .filter(why -> !why.code().equals(NOT_ASKED_FOR))
+                        .ifPresent(why -> narrator.say("the run of " + program + " is not recorded. " + why));
+            }
             runs(term).ifPresent(runs -> runs.begin(term, tick, began));
         }
 

@@ -15,7 +15,7 @@ class BesideOldNodesTest extends PostgresCrontab {
         execute("delete from highlander_jobs");
         assertThat(run(0, LINE, RUNS).out()).isEmpty();
 
-        execute("update highlander_runs set began = began + interval '400 days'");
+        execute("update highlander_runs set began = began - interval '1 day'");
         run(0, "--ledger", RUNS);
         execute("insert into highlander_runs select classid, objid, objsubid, 0, key, 'web-0',"
                 + " now() + interval '400 days', ended, 0, true from highlander_runs limit 1");
@@ -23,5 +23,12 @@ class BesideOldNodesTest extends PostgresCrontab {
 
         assertThat(night.out()).containsExactly("ran");
         assertThat(night.toString()).contains("on web-0 lies in the future");
+
+        execute("drop table highlander_jobs");
+        loseTheRightToCreate();
+        Wrapper withoutTable = run(0, LINE, RUNS);
+
+        assertThat(withoutTable.out()).isEmpty();
+        assertThat(withoutTable.toString()).contains("--once-per uses only the ledger", "create table");
     }
 }

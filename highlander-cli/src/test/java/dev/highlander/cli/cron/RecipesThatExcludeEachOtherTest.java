@@ -19,8 +19,9 @@ class RecipesThatExcludeEachOtherTest extends PostgresCrontab {
         assertThat(first.await()).as("%s", first).isZero();
         assertThat(second.await()).as("%s", second).isZero();
         assertThat(first.out().size() + second.out().size()).isOne();
-        assertThat(first.err()).isEmpty();
-        assertThat(second.err()).isEmpty();
+        assertThat(first.toString() + second).doesNotContain("settling", "standing by", "running", "does not run");
         service.awaitOut("ran");
+        Wrapper alert = highlander("history", "--key", "backup", "--succeeded-within", "26h");
+        assertThat(alert.await()).as("%s", alert).isZero();
     }
 }
