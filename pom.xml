@@ -74,6 +74,7 @@
     <surefire.version>3.6.1</surefire.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <hikaricp.version>7.1.0</hikaricp.version>
+    <shedlock.version>7.10.1</shedlock.version>
     <tomcat-jdbc.version>11.0.29</tomcat-jdbc.version>
     <commons-dbcp2.version>2.14.0</commons-dbcp2.version>
     <c3p0.version>0.11.2</c3p0.version>

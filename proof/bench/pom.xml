@@ -14,7 +14,7 @@
   <description>The same faults on other ways to run one of something, beside ours, in one run. Not published.</description>
 
   <properties>
-    <shedlock.version>7.10.1</shedlock.version>
+    <db-scheduler.version>16.7.1</db-scheduler.version>
     <spring-integration.version>7.0.5</spring-integration.version>
     <spring.version>7.0.9</spring.version>
     <micrometer.version>1.16.7</micrometer.version>
@@ -88,6 +88,11 @@
       <version>${shedlock.version}</version>
     </dependency>
     <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>${db-scheduler.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
       <version>${spring-integration.version}</version>
@@ -96,6 +101,10 @@
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-jdbc</artifactId>
       <version>${spring-integration.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>

@@ -13,6 +13,7 @@ import java.util.Map;
 public final class Main {
     private static final String HELP = """
             usage: highlander bench [--rounds N]
+                   highlander bench ticks [N [FAULT...]]
                    highlander bench first [N [WORD...]]
                    highlander bench keys [N...]
                    highlander bench decisions [options of JMH]
@@ -23,6 +24,10 @@ public final class Main {
             Up to five faults, each N times, 3 unless given; a round takes some four minutes. Then it prints what the
             judge found in the logs of all processes: medians of times, and the longest time for which two worked at
             once ("for good": until one was killed, after 4 s).
+
+            ticks: counts the ticks of scheduled jobs that ran twice, were lost or came late, with Highlander, ShedLock and
+            db-scheduler. Each fault strikes N times, 2 unless given, and takes a minute. The faults are deployment, kill,
+            freeze, cut and skew, which needs the program faketime. Name some of them to leave out the others.
 
             first: how long the first handover in the life of two JVMs takes, on Postgres, on a peer cluster, with
             highlander run, and with a plain pg_advisory_lock. N times, 30 unless given, which takes 15 minutes. With
@@ -46,6 +51,12 @@ public final class Main {
         } else if (what.equals("first") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
             First.run(
                     rest.length == 0 ? 30 : Integer.parseInt(rest[0]),
+                    List.of(rest).subList(Math.min(1, rest.length), rest.length));
+        } else if (what.equals("ticks")
+                && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,2}"))
+                && Arrays.stream(rest).skip(1).allMatch(TickFault.words()::contains)) {
+            Ticks.run(
+                    rest.length == 0 ? 2 : Integer.parseInt(rest[0]),
                     List.of(rest).subList(Math.min(1, rest.length), rest.length));
         } else if (what.equals("decisions")) {
             org.openjdk.jmh.Main.main(rest);

@@ -13,9 +13,13 @@ final class Pool {
     private Pool() {}
 
     static HikariDataSource of(NodeArguments arguments) {
+        return of(arguments.url(), arguments.name());
+    }
+
+    static HikariDataSource of(String url, String node) {
         HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(arguments.url());
-        config.addDataSourceProperty("ApplicationName", arguments.name());
+        config.setJdbcUrl(url);
+        config.addDataSourceProperty("ApplicationName", node);
         config.setMaximumPoolSize(3); // several hundred nodes come and go in a run
         return new HikariDataSource(config);
     }

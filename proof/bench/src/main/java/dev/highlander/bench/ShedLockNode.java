@@ -63,15 +63,20 @@ public final class ShedLockNode {
         }
     }
 
+    /** Creates ShedLock's table, and returns the provider that its guide recommends. */
+    static LockProvider locksIn(HikariDataSource pool) {
+        Pool.create(pool, """
+                create table if not exists shedlock (name varchar(64) not null, lock_until timestamp not null,
+                    locked_at timestamp not null, locked_by varchar(255) not null, primary key (name))""");
+        return new JdbcTemplateLockProvider(Configuration.builder()
+                .withJdbcTemplate(new JdbcTemplate(pool))
+                .usingDbTime()
+                .build());
+    }
+
     private void takePart() throws InterruptedException {
         try (HikariDataSource pool = Pool.of(arguments)) {
-            Pool.create(pool, """
-                    create table if not exists shedlock (name varchar(64) not null, lock_until timestamp not null,
-                        locked_at timestamp not null, locked_by varchar(255) not null, primary key (name))""");
-            LockProvider locks = new JdbcTemplateLockProvider(Configuration.builder()
-                    .withJdbcTemplate(new JdbcTemplate(pool))
-                    .usingDbTime()
-                    .build());
+            LockProvider locks = locksIn(pool);
             log.add(Line.Kind.READY, 0);
             do {
                 try {
