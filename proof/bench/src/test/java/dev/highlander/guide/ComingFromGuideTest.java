@@ -38,6 +38,13 @@ class ComingFromGuideTest {
         }
 
         assertThat(compiled)
-                .containsExactly("LeaderEvents", "CuratorLeaders", "Singletons", "PodImporter", "SupervisedApp");
+                .containsExactly(
+                        "RecurringTasks",
+                        "CleanUpJob",
+                        "LeaderEvents",
+                        "CuratorLeaders",
+                        "Singletons",
+                        "PodImporter",
+                        "SupervisedApp");
     }
 }

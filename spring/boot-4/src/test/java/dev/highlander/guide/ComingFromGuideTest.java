@@ -15,6 +15,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.annotation.EnableScheduling;
 
 /** The applications with the starter in docs/coming-from.md. */
 class ComingFromGuideTest {
@@ -29,11 +30,19 @@ class ComingFromGuideTest {
     }
 
     @Test
+    void the_job_with_both_annotations_has_its_key() throws Exception {
+        assertRuns(BridgedJobs.class, "clean-up", Scheduling.class);
+    }
+
+    @Test
     void the_role_is_granted() throws Exception {
         assertRuns(LeaderRole.class, "mail-relay");
     }
 
-    private static void assertRuns(Class<?> application, String key) throws Exception {
+    @EnableScheduling
+    static class Scheduling {}
+
+    private static void assertRuns(Class<?> application, String key, Class<?>... others) throws Exception {
         String program = Files.readString(
                         Path.of("../boot-4/src/test/java/dev/highlander/guide", application.getSimpleName() + ".java"))
                 .replaceFirst("^package .*;\n\n", "");
@@ -48,6 +57,7 @@ class ComingFromGuideTest {
                         FakeLocks.class,
                         () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic())
                 .withUserConfiguration(application)
+                .withUserConfiguration(others)
                 .run(context -> assertThat(Highlander.find(key).orElseThrow().awaitRunning(Duration.ofMinutes(2)))
                         .isTrue());
     }

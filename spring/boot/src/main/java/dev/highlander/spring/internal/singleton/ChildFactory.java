@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.Lifecycle;
@@ -199,7 +200,11 @@ final class ChildFactory {
         List<ScheduledMethod> scheduled = methods.stream()
                 .map(each -> new ScheduledMethod(bean, each, invocable(each, bean, origin)))
                 .toList();
-        if (annotation.catchUp() && scheduled.stream().anyMatch(ScheduledMethod::hasShedLock)) {
+        boolean hasShedLock = scheduled.stream().anyMatch(ScheduledMethod::hasShedLock);
+        if (hasShedLock && shedLockWrapsScheduler()) {
+            throw SingletonProblems.notLockedByShedLock(origin);
+        }
+        if (annotation.catchUp() && hasShedLock) {
             LOG.log(
                     Level.WARNING,
                     "{0} has catchUp = true, which has no effect on a method with @SchedulerLock. Remove @SchedulerLock once all"
@@ -229,6 +234,13 @@ final class ChildFactory {
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw SingletonProblems.badSingleton(origin, e);
         }
+    }
+
+    /** Whether ShedLock is in its mode PROXY_SCHEDULER, which locks only the tasks that Spring itself schedules. */
+    private boolean shedLockWrapsScheduler() {
+        return Arrays.stream(beans.getBeanNamesForType(Advisor.class, true, false))
+                .map(advisor -> beans.getType(advisor, false))
+                .anyMatch(type -> type != null && type.getSimpleName().equals("SchedulerProxyScheduledLockAdvisor"));
     }
 
     private JobSettings settings(ClusterSingleton annotation) {

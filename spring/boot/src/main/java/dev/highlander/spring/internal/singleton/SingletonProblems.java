@@ -58,6 +58,15 @@ final class SingletonProblems {
                 "Let it have none, or a single dev.highlander.Term. A @Scheduled method may take a dev.highlander.job.Run instead.");
     }
 
+    static SetupException notLockedByShedLock(String origin) {
+        return problem(
+                origin
+                        + " has @SchedulerLock, but ShedLock's mode PROXY_SCHEDULER can't lock a @ClusterSingleton. Instances with"
+                        + " ShedLock alone would run it at the same time.",
+                "Set interceptMode = PROXY_METHOD in @EnableSchedulerLock, or remove @SchedulerLock if all instances run"
+                        + " Highlander.");
+    }
+
     static SetupException returnsAtOnce(String origin, String why) {
         return problem(
                 origin + " is a @ClusterSingleton, but it " + why
