@@ -261,6 +261,7 @@ public final class ClusterBuilder {
                     "on " + below,
                     below,
                     false,
+                    false,
                     null,
                     session -> new Link(Forks.make(base, cluster), base, cluster, session));
         }
@@ -280,6 +281,7 @@ public final class ClusterBuilder {
                 where,
                 expected(address),
                 byNames,
+                true,
                 directoryOfMember(cluster),
                 session -> {
                     Seal seal = shared == null ? null : new Seal(shared, cluster, session::alarm);

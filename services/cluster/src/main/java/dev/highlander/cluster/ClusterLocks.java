@@ -7,6 +7,7 @@ import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
@@ -59,6 +60,7 @@ public final class ClusterLocks implements Locks {
             String where,
             @Nullable String peers,
             boolean named,
+            boolean ownsChannel,
             @Nullable KeyDirectory directory,
             ClusterSession.Links links) {
         this.node = node;
@@ -69,11 +71,12 @@ public final class ClusterLocks implements Locks {
         this.directory = directory;
         ClusterSettings settings = bounds.settings();
         Who who = new Who(node.name(), node.run(), settings.lease().length().toMillis(), settings.quorum());
+        Lineage lineage = new Lineage(settings.hasQuorum(), ownsChannel);
         this.session = new ClusterSession(
                 settings,
                 namespace,
                 time,
-                new ClusterProtocol(settings, who, resolver, time.nanos(), named),
+                new ClusterProtocol(settings, who, resolver, time.nanos(), named, lineage),
                 links,
                 node.name(),
                 where,
@@ -154,6 +157,12 @@ public final class ClusterLocks implements Locks {
     @Override
     public Optional<Messages> messages() {
         return Optional.of(session.messages);
+    }
+
+    /** Returns no store. Members tell each other what has run, so records last while one member runs. */
+    @Override
+    public JobRecords jobRecords() {
+        return JobRecords.none(Problems.jobsNotStored());
     }
 
     /** Returns nothing on a {@linkplain ClusterBuilder#on channel of your own}. */

@@ -37,6 +37,9 @@ final class ClusterProtocol {
     private final LoneStart loneStart;
     private final Member member;
     private final Mailbox mailbox = new Mailbox();
+    /** Null in tests that play a member of an earlier version. */
+    private final @Nullable Lineage lineage;
+
     private final ArrayDeque<Heard> early = new ArrayDeque<>();
     private final List<Event> forMember = new ArrayList<>();
     private final List<Event> forRegistry = new ArrayList<>();
@@ -49,8 +52,14 @@ final class ClusterProtocol {
     private @Nullable Moment lastAwake;
 
     /** {@code usesNames} tells whether nodes find each other by DNS names that list all of them. */
-    ClusterProtocol(ClusterSettings settings, Who who, ConflictResolver resolver, long startedAt, boolean usesNames) {
-        this(settings, who, resolver, startedAt, usesNames, new MemberRules(), new RegistryRules());
+    ClusterProtocol(
+            ClusterSettings settings,
+            Who who,
+            ConflictResolver resolver,
+            long startedAt,
+            boolean usesNames,
+            @Nullable Lineage lineage) {
+        this(settings, who, resolver, startedAt, usesNames, lineage, new MemberRules(), new RegistryRules());
     }
 
     ClusterProtocol(
@@ -59,9 +68,11 @@ final class ClusterProtocol {
             ConflictResolver resolver,
             long startedAt,
             boolean usesNames,
+            @Nullable Lineage lineage,
             MemberRules rules,
             RegistryRules registryRules) {
         this.settings = settings;
+        this.lineage = lineage;
         this.rules = rules;
         this.registryRules = registryRules;
         this.who = who;
@@ -91,6 +102,9 @@ final class ClusterProtocol {
             }
         }
         if (member.isFinished()) {
+            if (lineage != null && registry != null && self != null) {
+                actions.addAll(lineage.farewell(self, registry));
+            }
             actions.addAll(member.farewell());
             finished = true;
         }
@@ -119,12 +133,13 @@ final class ClusterProtocol {
         forMember.clear();
         forRegistry.clear();
         actions.addAll(mailbox.take());
-        return actions;
+        return lineage == null ? actions : lineage.amend(actions);
     }
 
     private void route(Event event, Moment now) {
         if (event instanceof Heard heard) {
-            if (!mailbox.hear(heard.from(), heard.message(), view, now.at())) {
+            if (!mailbox.hear(heard.from(), heard.message(), view, now.at())
+                    && !(lineage != null && lineage.hear(heard.from(), heard.message()))) {
                 route(heard);
             }
         } else if (event instanceof Event.Say say) {
@@ -143,6 +158,9 @@ final class ClusterProtocol {
             loneStart.wrongSecretHeard(now.at());
             postponeGrants();
         } else {
+            if (lineage != null && event instanceof Event.Released released) {
+                lineage.released(released.hold());
+            }
             forMember.add(event);
             forRegistry.add(event);
         }
@@ -157,6 +175,9 @@ final class ClusterProtocol {
         view = next;
         loneStart.installed(next);
         mailbox.install(next);
+        if (lineage != null) {
+            lineage.install(next, registry);
+        }
         Registry previous = registry;
         registry = null;
         forRegistry.removeIf(event -> !(event instanceof Heard heard && continuesSettle(heard.message())));
@@ -177,6 +198,9 @@ final class ClusterProtocol {
 
     /** Resets the state, because this node has another address in any later view. */
     private void leave() {
+        if (lineage != null) {
+            lineage.leave();
+        }
         view = null;
         registry = null;
         self = null;

@@ -292,6 +292,7 @@ final class ClusterSession {
                     granted.claim(),
                     granted.hold(),
                     granted.token(),
+                    granted.previous(),
                     trust,
                     granted.trust().at());
         } else if (action instanceof Action.Trusted trusted) {

@@ -137,6 +137,13 @@ final class Problems {
                         + " own, connect it first, and open only one lock service of a name on it. This node tries again.");
     }
 
+    static Problem jobsNotStored() {
+        return new Problem(
+                "JOBS_NOT_STORED",
+                "A peer cluster has no store, so the record of a job ends with the last running node.",
+                "Keep one node running during deployments, or keep the keys in Postgres or in SQL tables.");
+    }
+
     static Problem left() {
         return new Problem(
                 LEFT,

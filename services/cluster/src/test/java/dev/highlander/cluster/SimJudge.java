@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Watches all nodes, and reports violations. */
@@ -16,6 +17,7 @@ final class SimJudge {
     private @Nullable String violation;
     private long longestFree;
     private int starts;
+    private int predecessors;
     private int overlaps;
     private int receipts;
     private int alarms;
@@ -33,6 +35,22 @@ final class SimJudge {
             violate("the token of " + child.key + " went from " + before + " to " + child.token);
         }
         look(node);
+    }
+
+    /** A previous token above that of the latest child belongs to a grant under which no child started. */
+    void follows(SimChild child, OptionalLong previous) {
+        Long latest = tokens.get(child.key);
+        if (latest != null && previous.isPresent()) {
+            predecessors += previous.getAsLong() == latest ? 1 : 0;
+            if (neverTwo() && previous.getAsLong() < latest) {
+                violate(child.token + " claims to follow " + previous.getAsLong() + ", but " + latest + " came between");
+            }
+        }
+    }
+
+    /** The number of terms that knew the token of the child before them. */
+    int predecessors() {
+        return predecessors;
     }
 
     void ended(SimChild child) {
@@ -72,7 +90,7 @@ final class SimJudge {
     void sent(ClusterMessage message) {
         if (world.options.quorum()
                 && message instanceof ClusterMessage.Revokes revokes
-                && revokes.terms().stream().anyMatch(term -> term.winner().isPresent())) {
+                && revokes.terms().stream().anyMatch(term -> term.token() > 0 && term.winner().isPresent())) {
             violate("one of two holders was let go on although there is a quorum");
         }
     }

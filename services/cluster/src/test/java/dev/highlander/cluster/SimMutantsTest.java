@@ -24,6 +24,30 @@ class SimMutantsTest {
                 }));
     }
 
+    @Test
+    void a_previous_token_that_outlasts_a_missed_view_is_found() {
+        SimOptions options = SimOptions.withQuorum().withLineages(random -> new Lineage(true, true) {
+            @Override
+            boolean follows(ViewId earlier, ViewId later) {
+                return true;
+            }
+        });
+
+        assertThat(SimMutants.firstViolation(options, 1000)).contains("came between");
+    }
+
+    @Test
+    void a_started_term_that_counts_as_a_dropped_grant_is_found() {
+        SimOptions options = SimOptions.withQuorum().withLineages(random -> new Lineage(true, true) {
+            @Override
+            boolean wasDropped(long token, long highestThatItStarted) {
+                return true;
+            }
+        });
+
+        assertThat(SimMutants.firstViolation(options, 1000)).contains("came between");
+    }
+
     // Each of these tests breaks an assumption. The simulation must notice that two copies run.
 
     /** The settle allows for 10 %. */

@@ -1,5 +1,9 @@
 package dev.highlander.cluster;
 
+import java.util.Random;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A kind of simulation.
  *
@@ -11,6 +15,7 @@ package dev.highlander.cluster;
  * @param onlyAfterTheFact whether two copies at once are accepted if none is left when their sides have met
  * @param drift the most by which a node's clock is slow or fast
  * @param crashLoop whether one node crashes again and again, and all others stay
+ * @param lineages gives each node its way to find previous tokens; null for a member of an earlier version
  */
 record SimOptions(
         boolean quorum,
@@ -19,9 +24,10 @@ record SimOptions(
         boolean tooMany,
         boolean onlyAfterTheFact,
         double drift,
-        boolean crashLoop) {
+        boolean crashLoop,
+        Function<Random, @Nullable Lineage> lineages) {
     private static SimOptions of(boolean quorum, boolean stormy, boolean crashLoop) {
-        return new SimOptions(quorum, stormy, Rules.REAL, false, false, 0.09, crashLoop);
+        return new SimOptions(quorum, stormy, Rules.REAL, false, false, 0.09, crashLoop, random -> null);
     }
 
     static SimOptions withQuorum() {
@@ -41,19 +47,23 @@ record SimOptions(
     }
 
     SimOptions with(Rules others) {
-        return new SimOptions(quorum, stormy, others, tooMany, onlyAfterTheFact, drift, crashLoop);
+        return new SimOptions(quorum, stormy, others, tooMany, onlyAfterTheFact, drift, crashLoop, lineages);
+    }
+
+    SimOptions withLineages(Function<Random, @Nullable Lineage> others) {
+        return new SimOptions(quorum, stormy, rules, tooMany, onlyAfterTheFact, drift, crashLoop, others);
     }
 
     SimOptions beyondTheQuorum() {
-        return new SimOptions(quorum, stormy, rules, true, onlyAfterTheFact, drift, crashLoop);
+        return new SimOptions(quorum, stormy, rules, true, onlyAfterTheFact, drift, crashLoop, lineages);
     }
 
     SimOptions drift(double more) {
-        return new SimOptions(quorum, stormy, rules, tooMany, onlyAfterTheFact, more, crashLoop);
+        return new SimOptions(quorum, stormy, rules, tooMany, onlyAfterTheFact, more, crashLoop, lineages);
     }
 
     /** Shows what happens to two holders that a quorum should have excluded. */
     SimOptions afterTheFact() {
-        return new SimOptions(quorum, stormy, rules, true, true, drift, crashLoop);
+        return new SimOptions(quorum, stormy, rules, true, true, drift, crashLoop, lineages);
     }
 }

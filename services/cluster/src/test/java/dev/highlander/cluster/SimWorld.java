@@ -226,6 +226,7 @@ final class SimWorld {
             }
             log(node + " starts " + child.key + " " + child.token);
             node.children.put(child.hold, child);
+            judge.follows(child, granted.previous());
             judge.started(node, child);
             watch(node, child);
             if (random.nextInt(3) == 0) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ class SimulationTest {
     private static final long SEEDS = Long.getLong("sim.seeds", 300);
 
     private int starts;
+    private int predecessors;
     private int overlaps;
     private int conflicts;
     private int receipts;
@@ -31,6 +33,7 @@ class SimulationTest {
                 fail("Seed " + seed + ": " + outcome.violation());
             }
             starts += outcome.seen().starts();
+            predecessors += outcome.seen().predecessors();
             overlaps += outcome.seen().overlaps();
             conflicts += outcome.seen().conflicts();
             receipts += outcome.seen().receipts();
@@ -44,8 +47,9 @@ class SimulationTest {
 
     @Test
     void with_a_quorum_never_two_run_whatever_goes_wrong_and_one_runs_soon_after() {
-        run(SimOptions.withQuorum());
+        run(SimOptions.withQuorum().withLineages(random -> new Lineage(true, true)));
 
+        assertThat(predecessors).as("terms know the one before").isGreaterThan(starts / 5);
         assertThat(starts).as("children move about").isGreaterThan((int) (2 * SEEDS));
         assertThat(expiries).as("some outlived their quorum").isGreaterThan((int) SEEDS / 10);
         assertThat(conflicts).isZero();
@@ -87,10 +91,19 @@ class SimulationTest {
 
     @Test
     void without_a_quorum_never_two_run_while_nodes_come_and_go_and_crash() {
-        run(SimOptions.calm());
+        run(SimOptions.calm().withLineages(random -> new Lineage(false, true)));
 
+        assertThat(predecessors).as("terms know the one before").isGreaterThan(starts / 3);
         assertThat(starts).isGreaterThan((int) (2 * SEEDS));
         assertThat(conflicts).isZero();
+    }
+
+    @Tag("thorough")
+    @Test
+    void a_previous_token_never_skips_the_term_of_a_member_of_an_earlier_version() {
+        run(SimOptions.withQuorum().withLineages(random -> random.nextInt(3) == 0 ? null : new Lineage(true, true)));
+
+        assertThat(predecessors).isGreaterThan(starts / 10);
     }
 
     @Test
@@ -110,8 +123,8 @@ class SimulationTest {
         assumeTrue(seed != null, "with -Dsim.seed=N");
         SimOptions options = switch (System.getProperty("sim.mode", "quorum")) {
             case "split" -> SimOptions.withoutQuorum();
-            case "calm" -> SimOptions.calm();
-            default -> SimOptions.withQuorum();
+            case "calm" -> SimOptions.calm().withLineages(random -> new Lineage(false, true));
+            default -> SimOptions.withQuorum().withLineages(random -> new Lineage(true, true));
         };
         Simulation.Outcome outcome = Simulation.trace(seed, options);
         System.out.println(String.join("\n", outcome.timeline()));
