@@ -177,6 +177,7 @@ final class ClusterProtocol {
         mailbox.install(next);
         if (lineage != null) {
             lineage.install(next, registry);
+            mailbox.meet(installed.self(), next, now.at());
         }
         Registry previous = registry;
         registry = null;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Members of earlier versions report a {@link Said} as an error, so texts go only to members that have announced that they
  * can read them. The announcement is an {@link Ask} with the number {@link #ANNOUNCEMENT}, which no question has. Members of
- * earlier versions answer it like a question, and their answer is ignored. A member announces itself when it has a text to
- * send, or when it receives an announcement. So a cluster without texts has no additional messages.
+ * earlier versions answer it like a question, and their answer is ignored. A member announces itself to each member that it
+ * meets, when it has a text to send, and when it receives an announcement.
  */
 final class Mailbox {
     static final long ANNOUNCEMENT = -1;
@@ -26,8 +26,8 @@ final class Mailbox {
 
     private static final ClusterKey ANNOUNCED = new ClusterKey("highlander", Key.of("texts"));
     /**
-     * The time after which a text repeats an unanswered announcement. A member drops one that arrives before its own view, so this
-     * is a fraction of {@link #ANSWER_TIME}.
+     * The time after which a text repeats an unanswered announcement. A member of 0.2.0 drops one that arrives before its own view,
+     * so this is a fraction of {@link #ANSWER_TIME}.
      */
     private static final long AGAIN_NANOS = 200_000_000L;
     /** Texts that have waited this long are dropped. */
@@ -71,6 +71,16 @@ final class Mailbox {
         }
     }
 
+    /** Announces this node to new members. One of them may send a last text and leave, with no time to ask first. */
+    void meet(Peer self, ClusterView view, long now) {
+        for (Peer each : view.members()) {
+            Other other = others.computeIfAbsent(each, peer -> new Other());
+            if (!each.equals(self) && !other.isGreeted) {
+                greet(each, other, view, now);
+            }
+        }
+    }
+
     private void greet(Peer peer, Other other, ClusterView view, long now) {
         other.isGreeted = true;
         other.greetedAt = now;
@@ -95,8 +105,8 @@ final class Mailbox {
             if (!other.isGreeted || now - other.greetedAt >= CROSSING_NANOS) {
                 greet(from, other, view, now);
             }
-            reads(from);
         }
+        reads(from); // A member that joins may install the view before this node does.
         return true;
     }
 

@@ -130,7 +130,8 @@ final class TakeoverRehearsal {
 
     ClusterProtocol member(String name) {
         Who who = new Who(name, new UUID(0, 0), SETTINGS.lease().length().toMillis(), SETTINGS.quorum());
-        return new ClusterProtocol(SETTINGS, who, ConflictResolver.oldestTerm(), time.nanos(), false, new Lineage(false, true));
+        return new ClusterProtocol(
+                SETTINGS, who, ConflictResolver.oldestTerm(), time.nanos(), false, new Lineage(false, true));
     }
 
     Moment now() {

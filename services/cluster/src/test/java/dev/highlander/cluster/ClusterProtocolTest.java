@@ -64,8 +64,8 @@ class ClusterProtocolTest {
 
     @Test
     void a_node_that_no_name_lists_can_not_know_that_it_is_alone() {
-        Steps steps =
-                new Steps(new ClusterProtocol(SETTINGS, who(B, SETTINGS), ConflictResolver.oldestTerm(), 0, true, null)::on);
+        Steps steps = new Steps(
+                new ClusterProtocol(SETTINGS, who(B, SETTINGS), ConflictResolver.oldestTerm(), 0, true, null)::on);
         steps.next(new Event.Claimed(1, KEY));
         steps.at(0, new Event.Installed(B, view(0, B)));
         steps.at(20, new Event.Tick());
@@ -85,8 +85,8 @@ class ClusterProtocolTest {
 
     @Test
     void a_node_that_names_list_at_once_waits_no_longer_than_others() {
-        Steps steps =
-                new Steps(new ClusterProtocol(SETTINGS, who(B, SETTINGS), ConflictResolver.oldestTerm(), 0, true, null)::on);
+        Steps steps = new Steps(
+                new ClusterProtocol(SETTINGS, who(B, SETTINGS), ConflictResolver.oldestTerm(), 0, true, null)::on);
         steps.next(new Event.Claimed(1, KEY));
         steps.at(0, new Event.Listed(true));
         steps.at(0.5, new Event.Installed(B, view(0, B)));
@@ -97,8 +97,8 @@ class ClusterProtocolTest {
 
     @Test
     void a_node_that_names_never_list_goes_its_own_way_after_a_minute() {
-        Steps steps =
-                new Steps(new ClusterProtocol(SETTINGS, who(B, SETTINGS), ConflictResolver.oldestTerm(), 0, true, null)::on);
+        Steps steps = new Steps(
+                new ClusterProtocol(SETTINGS, who(B, SETTINGS), ConflictResolver.oldestTerm(), 0, true, null)::on);
         steps.next(new Event.Claimed(1, KEY));
         steps.at(0, new Event.Installed(B, view(0, B)));
         steps.at(60, new Event.Listed(false));

@@ -23,6 +23,7 @@ class PreviousTokenTest {
     private final Map<Peer, List<Event>> inbox = new HashMap<>();
     private final Set<Peer> earlierVersion = new HashSet<>();
     private final List<Action.Granted> terms = new ArrayList<>();
+    private final List<Peer> told = new ArrayList<>();
     private long lastView;
     private double now;
 
@@ -114,6 +115,24 @@ class PreviousTokenTest {
         assertThat(terms.get(1).previous()).isEmpty();
     }
 
+    /** The text is the other half of the proof, and its sender does not stay for an answer. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void the_last_text_of_a_holder_reaches_a_member_that_joined_a_moment_ago(int quorum) {
+        holderAmong(quorum, B, A, B);
+        start(quorum, C);
+        ClusterView view = Cast.view(++lastView, A, B, C);
+        inbox.get(C).add(new Event.Installed(C, view));
+        deliver();
+        List.of(A, B).forEach(member -> inbox.get(member).add(new Event.Installed(member, view)));
+
+        inbox.get(B).add(new Event.Say("default", "stopped"));
+        leave(B);
+        deliver();
+
+        assertThat(told).contains(C);
+    }
+
     private void assertFollows() {
         assertThat(terms).hasSize(2);
         assertThat(terms.get(1).previous()).hasValue(terms.get(0).token());
@@ -138,7 +157,10 @@ class PreviousTokenTest {
     private void start(int quorum, Peer peer) {
         ClusterSettings settings = new ClusterSettings(Cast.TWO_OF_THREE.lease(), quorum, 0);
         Lineage lineage = earlierVersion.contains(peer) ? null : new Lineage(quorum > 0, true);
-        nodes.put(peer, Rules.REAL.protocol(settings, Cast.who(peer, settings), Cast.at(now).at(), lineage));
+        nodes.put(
+                peer,
+                Rules.REAL.protocol(
+                        settings, Cast.who(peer, settings), Cast.at(now).at(), lineage));
         inbox.put(peer, new ArrayList<>());
     }
 
@@ -178,6 +200,8 @@ class PreviousTokenTest {
                 inbox.get(send.to()).addAll(TakeoverRehearsal.heard(List.of(send), peer));
             } else if (action instanceof Action.Granted granted) {
                 terms.add(granted);
+            } else if (action instanceof Action.Told) {
+                told.add(peer);
             }
         }
     }

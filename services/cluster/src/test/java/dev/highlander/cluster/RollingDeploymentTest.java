@@ -9,7 +9,6 @@ import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
-import dev.highlander.lock.Condition;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Node;
 import java.time.Duration;
@@ -55,7 +54,7 @@ class RollingDeploymentTest {
         await(() -> nodes.get(0).members() == 1);
         join(quorum);
         Singleton running = schedule(holder);
-        await(() -> !delayTicks.isEmpty() && mayStop.hasQueuedThreads());
+        await(() -> !delayTicks.isEmpty() && !calendarTicks.isEmpty() && mayStop.hasQueuedThreads());
 
         for (int deployment = 0; deployment < 2; deployment++) {
             Singleton leaving = running;
@@ -68,8 +67,8 @@ class RollingDeploymentTest {
                     work -> new Thread(work).start());
             Instant due = awaitWaitingTick(leaving);
             ClusterLocks newcomer = join(quorum);
-            running = schedule(newcomer);
-            await(() -> newcomer.members() == 3 && newcomer.condition().phase() == Condition.Phase.READY);
+            Singleton coming = schedule(newcomer);
+            await(() -> coming.jobs().stream().noneMatch(job -> job.history().isEmpty()));
             int delays = delayTicks.size();
             int calendars = calendarTicks.size();
 
@@ -78,9 +77,11 @@ class RollingDeploymentTest {
 
             await(() -> delayTicks.size() > delays && calendarTicks.size() > calendars && mayStop.hasQueuedThreads());
             assertThat(delayTicks).containsOnlyOnce(due);
-            assertThat(running.jobs()).allSatisfy(job -> assertThat(job.history())
-                    .noneMatch(entry -> entry.outcome() == Outcome.UNKNOWN || entry.outcome() == Outcome.LOST));
+            assertThat(coming.jobs())
+                    .allSatisfy(job -> assertThat(job.history())
+                            .noneMatch(entry -> entry.outcome() == Outcome.UNKNOWN || entry.outcome() == Outcome.LOST));
             holder = newcomer;
+            running = coming;
         }
 
         assertThat(calendarTicks).isSorted().doesNotHaveDuplicates();
@@ -92,7 +93,8 @@ class RollingDeploymentTest {
                 .atMost(Duration.ofMinutes(2))
                 .until(
                         () -> leaving.jobs().stream()
-                                .filter(job -> job.name().equals("delay"))
+                                .filter(job -> job.name().equals("delay")
+                                        && job.running().isEmpty())
                                 .findFirst()
                                 .flatMap(JobStatus::next)
                                 .filter(tick -> tick.plusMillis(200).isBefore(Instant.now())),

@@ -43,7 +43,8 @@ final class SimJudge {
         if (latest != null && previous.isPresent()) {
             predecessors += previous.getAsLong() == latest ? 1 : 0;
             if (neverTwo() && previous.getAsLong() < latest) {
-                violate(child.token + " claims to follow " + previous.getAsLong() + ", but " + latest + " came between");
+                violate(child.token + " claims to follow " + previous.getAsLong() + ", but " + latest
+                        + " came between");
             }
         }
     }
@@ -90,7 +91,8 @@ final class SimJudge {
     void sent(ClusterMessage message) {
         if (world.options.quorum()
                 && message instanceof ClusterMessage.Revokes revokes
-                && revokes.terms().stream().anyMatch(term -> term.token() > 0 && term.winner().isPresent())) {
+                && revokes.terms().stream()
+                        .anyMatch(term -> term.token() > 0 && term.winner().isPresent())) {
             violate("one of two holders was let go on although there is a quorum");
         }
     }

@@ -41,7 +41,9 @@ final class SimNode {
         this.offset = world.random.nextInt(1_000_000_000);
         this.wallOffset = world.random.nextInt(200_000) - 100_000L;
         this.bornAt = world.now;
-        this.protocol = world.options.rules().protocol(settings, who(), nanos(), world.options.lineages().apply(world.random));
+        this.protocol = world.options
+                .rules()
+                .protocol(settings, who(), nanos(), world.options.lineages().apply(world.random));
     }
 
     Who who() {
