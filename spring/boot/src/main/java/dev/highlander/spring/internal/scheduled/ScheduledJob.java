@@ -1,6 +1,9 @@
 package dev.highlander.spring.internal.scheduled;
 
 import dev.highlander.Highlander;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
@@ -14,8 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.CronTask;
@@ -40,6 +47,9 @@ final class ScheduledJob {
     /** Carries a run through Spring's wrapper of the task, which records the outcome. */
     @SuppressWarnings("ThreadLocalUsage") // a run of one job may call the task of another
     private final ThreadLocal<Run> entering = new ThreadLocal<>();
+
+    /** Gets the error of the next run by hand, at its end. */
+    private final AtomicReference<CompletableFuture<Optional<Throwable>>> nextByHand = new AtomicReference<>(new CompletableFuture<>());
 
     /** The latest error that the scheduler's handler has had. */
     private volatile @Nullable Throwable handled;
@@ -111,7 +121,15 @@ final class ScheduledJob {
             entering.set(run);
             listed.getTask().getRunnable().run();
         });
-        scheduler.run(call);
+        CompletableFuture<Optional<Throwable>> end =
+                run.isByHand() ? nextByHand.getAndSet(new CompletableFuture<>()) : new CompletableFuture<>();
+        try {
+            scheduler.run(call);
+            end.complete(call.failure());
+        } catch (InterruptedException | RuntimeException | Error e) {
+            end.complete(Optional.of(e));
+            throw e;
+        }
         Throwable failure = call.failure().orElse(null);
         if (failure != null) {
             Throwable cause = failure instanceof UndeclaredThrowableException ? failure.getCause() : null;
@@ -142,15 +160,47 @@ final class ScheduledJob {
         return term().map(held -> listed);
     }
 
-    private Optional<Term> term() {
-        return highlander.singletons().stream()
-                .filter(singleton -> singleton.key().equals(key))
-                .flatMap(singleton -> singleton.term().stream())
-                .findFirst();
+    private Stream<Singleton> singleton() {
+        return highlander.singletons().stream().filter(each -> each.key().equals(key));
     }
 
+    private Optional<Term> term() {
+        return singleton().flatMap(each -> each.term().stream()).findFirst();
+    }
+
+    /** Asks for a run outside the schedule. Like the runnable of a plain task, it returns at the run's end and throws its error. */
     private void runByHand() {
-        throw new IllegalStateException(method + " is a singleton, so only Highlander runs it.");
+        long token = term().map(Term::token).orElseThrow(this::notHere);
+        CompletableFuture<Optional<Throwable>> end = nextByHand.get();
+        try {
+            Receipt receipt = highlander.request(Request.runNow(key, name));
+            if (!receipt.succeeded()) {
+                throw new IllegalStateException(receipt.message());
+            }
+            if (Term.current().filter(own -> own.key().equals(key)).isEmpty()) { // a run could wait for its own turn
+                await(end, token).ifPresent(ReflectionUtils::rethrowRuntimeException);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("The wait for " + method + " was interrupted. It may still run.", e);
+        }
+    }
+
+    private Optional<Throwable> await(CompletableFuture<Optional<Throwable>> end, long token)
+            throws InterruptedException {
+        while (end.isDone() || term().filter(held -> held.token() == token).isPresent()) {
+            try {
+                return end.get(100, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                // Nothing tells of a term that ends before the run begins, so look again.
+            }
+        }
+        return end.getNow(Optional.of(notHere()));
+    }
+
+    private IllegalStateException notHere() {
+        return new IllegalStateException(method + " does not run, because this instance no longer holds the key " + key
+                + ". Use highlander.request(Request.runNow(key, job)), which works on every instance.");
     }
 
     /** The runnable of the listed task. Anybody can get it from Spring, and run it. */
@@ -176,8 +226,9 @@ final class ScheduledJob {
     private final class NextTick extends CompletableFuture<Object> implements ScheduledFuture<Object> {
         @Override
         public long getDelay(TimeUnit unit) {
-            return highlander.jobs().stream()
-                    .filter(job -> job.key().equals(key) && job.name().equals(name))
+            return singleton()
+                    .flatMap(singleton -> singleton.jobs().stream())
+                    .filter(job -> job.name().equals(name))
                     .flatMap(job -> job.next().stream())
                     .map(next -> unit.convert(Duration.between(Instant.now(), next)))
                     .findFirst()

@@ -281,7 +281,10 @@ public final class SingletonsLifecycle
         return highlander.jobs().stream().map(JobStatus::key).collect(Collectors.toSet());
     }
 
-    /** A context that merely stops may start again, and nobody would reopen the application's own jobs then. */
+    /**
+     * Returns the latch that opens when the singletons have stopped. The application's own jobs stop only {@code forGood}, because
+     * nobody would reopen them at the next start.
+     */
     private CountDownLatch beginToStop(boolean forGood) {
         List<Singleton> latestFirst;
         CountDownLatch alive;
