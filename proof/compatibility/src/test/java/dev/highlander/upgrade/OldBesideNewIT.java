@@ -157,6 +157,64 @@ class OldBesideNewIT {
         shareNotes(LockService.files(directory.resolve("locks")), present, v2, v2);
     }
 
+    @Test
+    void applications_with_a_ledger_take_turns_and_repeat_no_tick_of_each_other() throws Exception {
+        String url = jdbcDatabase();
+        Running old = application(v2, url);
+        Running next = application(present, url);
+
+        for (Running holder : List.of(old, next, old, next, old)) {
+            holder.await(TakingTurns.RUNS, holder.said(TakingTurns.RUNS).size() + 1);
+        }
+
+        assertThat(Stream.of(old, next).flatMap(each -> each.said(TakingTurns.RUNS).stream()))
+                .as("%s", story)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void commands_with_a_ledger_skip_after_each_others_success() throws Exception {
+        LockService service = LockService.postgres(database());
+        for (Version first : List.of(v2, present)) {
+            assertThat(runOncePerDay(service, first, first.name()))
+                    .as("%s", story)
+                    .hasSize(1);
+
+            assertThat(runOncePerDay(service, first.equals(v2) ? present : v2, first.name()))
+                    .as("%s", story)
+                    .isEmpty();
+        }
+    }
+
+    /** Returns a line for each run of the command. */
+    private List<String> runOncePerDay(LockService service, Version version, String key) throws Exception {
+        Running run = ask(
+                service,
+                version,
+                List.of(),
+                "run",
+                "--key",
+                key,
+                "--ledger",
+                "--once-per",
+                "24h",
+                "--connect-timeout",
+                "0",
+                "--",
+                "echo",
+                "it ran");
+        run.awaitSuccess();
+        return run.said("it ran");
+    }
+
+    private Running application(Version version, String url) throws IOException {
+        List<String> settings = List.of(
+                "--highlander.postgres.url=" + url,
+                "--highlander.postgres.ledger=true",
+                "--highlander.node=" + version.name());
+        return start(new Running(version, version.name(), "", story, version.application(TakingTurns.class, settings)));
+    }
+
     /** The key moves to a node of the second version on request, and returns when that node is killed. Returns the holder. */
     private Running moveAndKill(LockService service, Version first, Version second) throws Exception {
         Running one = node(service, "job", first);

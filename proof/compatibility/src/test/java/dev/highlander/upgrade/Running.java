@@ -21,12 +21,16 @@ final class Running {
 
     /** Its output goes into {@code story} under {@code name}; {@code address} is where others find it, if anywhere. */
     Running(Version version, String name, String address, Story story, List<String> arguments) throws IOException {
+        this(version, name, address, story, version.command(arguments));
+    }
+
+    Running(Version version, String name, String address, Story story, ProcessBuilder program) throws IOException {
         this.version = version;
         this.name = name;
         this.speaker = story.begin(name);
         this.address = address;
         this.story = story;
-        process = version.command(arguments).redirectErrorStream(true).start();
+        process = program.redirectErrorStream(true).start();
         reader = new Thread(this::read, name);
         reader.setDaemon(true);
         reader.start();
@@ -63,6 +67,11 @@ final class Running {
     /** Like {@link #await(String)}, for the line with this number among those that match. */
     String await(String expression, int number) throws InterruptedException {
         return story.await(speaker, expression, number);
+    }
+
+    /** The lines that begin with {@code words} up to now, without these words. */
+    List<String> said(String words) {
+        return story.said(speaker, words);
     }
 
     /** Waits until it ends by itself, and fails unless its status is 0. */

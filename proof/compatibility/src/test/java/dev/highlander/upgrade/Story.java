@@ -66,6 +66,13 @@ final class Story {
         }
     }
 
+    synchronized List<String> said(String process, String words) {
+        return lines.stream()
+                .filter(line -> line.process.equals(process) && line.text.startsWith(words))
+                .map(line -> line.text.substring(words.length()))
+                .toList();
+    }
+
     /** All lines, with the seconds since the beginning. */
     @Override
     public synchronized String toString() {

@@ -15,14 +15,16 @@ import java.util.Map;
  *
  * @param name how the test calls it
  * @param jar the single jar that holds all of it
+ * @param spring its module for Spring Boot, which the jar lacks. Only 0.2.0 and this version have it
  */
-record Version(String name, Path jar) {
+record Version(String name, Path jar, Path spring) {
     /** The commits of the releases. */
     private static final Map<String, String> COMMITS = Map.of(
             "0.1.0", "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82",
             "0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac");
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
+    private static final String SPRING = "highlander-spring-boot";
     private static final File NOTHING = new File("/dev/null");
 
     /** Builds the releases ahead of the tests. {@code .ci/run} runs this file as a source, so it may use only the JDK. */
@@ -34,22 +36,27 @@ record Version(String name, Path jar) {
 
     /** The version that is being built; this module comes after the command in the build. */
     static Version present() {
-        return new Version("new", repository().resolve(JAR));
+        return new Version("new", repository().resolve(JAR), repository().resolve("spring/boot/target/classes"));
     }
 
     /** A released version. It is built from the repository's history once, and kept until the next {@code clean}. */
     static Version released(String number) throws IOException, InterruptedException {
         Path directory = Path.of("target", "released", number).toAbsolutePath();
         Path kept = directory.resolve("highlander.jar");
-        if (!Files.exists(kept)) {
-            Path sources = Files.createDirectories(directory.resolve("sources"));
-            build(COMMITS.get(number), sources, directory.resolve("build.log"));
+        Path sources = directory.resolve("sources");
+        Path spring = sources.resolve(SPRING).resolve("target/classes");
+        boolean withSpring = number.equals("0.2.0");
+        if (!Files.exists(kept) || (withSpring && !Files.exists(spring))) {
+            Files.createDirectories(sources);
+            String modules = "highlander-cli" + (withSpring ? "," + SPRING : "");
+            build(COMMITS.get(number), modules, sources, directory.resolve("build.log"));
             Files.move(sources.resolve(JAR), kept, StandardCopyOption.ATOMIC_MOVE);
         }
-        return new Version("v" + number.replace('.', '_'), kept);
+        return new Version("v" + number.replace('.', '_'), kept, spring);
     }
 
-    private static void build(String commit, Path sources, Path log) throws IOException, InterruptedException {
+    private static void build(String commit, String modules, Path sources, Path log)
+            throws IOException, InterruptedException {
         Path archive = sources.resolveSibling("sources.tar");
         execute(
                 repository(),
@@ -72,7 +79,7 @@ record Version(String name, Path jar) {
                         "-Derrorprone.main=-XDfast", // it has passed these checks, which take most of the time
                         "-Dmaven.test.skip=true",
                         "-pl",
-                        "highlander-cli",
+                        modules,
                         "-am",
                         "package"));
     }
@@ -101,9 +108,25 @@ record Version(String name, Path jar) {
 
     /** Not yet started. */
     ProcessBuilder command(List<String> arguments) {
+        return java(List.of("-jar", jar.toString()), arguments);
+    }
+
+    /** A Spring application of these tests on this version. All other libraries are those of the tests. */
+    ProcessBuilder application(Class<?> main, List<String> arguments) {
+        List<String> path = new ArrayList<>(List.of("target/test-classes", spring.toString(), jar.toString()));
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (entry.endsWith(".jar") && !new File(entry).getName().startsWith("highlander")) {
+                path.add(entry);
+            }
+        }
+        return java(List.of("-cp", String.join(File.pathSeparator, path), main.getName()), arguments);
+    }
+
+    private static ProcessBuilder java(List<String> program, List<String> arguments) {
         List<String> words = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m", "-jar", jar.toString()));
+        words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"));
+        words.addAll(program);
         words.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.environment().keySet().removeIf(variable -> variable.startsWith("HIGHLANDER_"));
