@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
@@ -39,6 +40,14 @@ public final class SilentProxy implements AutoCloseable {
 
     public int port() {
         return listener.getLocalPort();
+    }
+
+    /** The ports from which the server sees the open connections come. */
+    public List<Integer> portsAtServer() {
+        return open.stream()
+                .filter(socket -> socket.getPort() == target)
+                .map(Socket::getLocalPort)
+                .toList();
     }
 
     /** Silent in one direction or in both, until healed. */
