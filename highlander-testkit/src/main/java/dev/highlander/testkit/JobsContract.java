@@ -149,12 +149,14 @@ abstract class JobsContract {
         Instant midnight = Instant.parse("2026-01-01T00:00:00Z");
         BlockingQueue<String> runs = new LinkedBlockingQueue<>();
         List<Integer> minutesOfStarts = List.of(10, 190, 200);
-        List<List<String>> runsOfNodes = List.of(List.of("started"), List.of("tick 180", "started"), List.of("started"));
+        List<List<String>> runsOfNodes =
+                List.of(List.of("started"), List.of("tick 180", "started"), List.of("started"));
         Schedule hourly = Schedule.cron("@hourly");
         JobSpec report = JobSpec.of(
                         "report",
                         hourly,
-                        run -> runs.add("tick " + Duration.between(midnight, run.tick()).toMinutes()))
+                        run -> runs.add(
+                                "tick " + Duration.between(midnight, run.tick()).toMinutes()))
                 .catchUp(Duration.ofDays(1));
         JobSpec strict = JobSpec.of("strict", hourly, run -> runs.add("too late"));
         JobSpec marker = JobSpec.of("marker", Schedule.oncePerTerm(), run -> runs.add("started"));
@@ -184,13 +186,14 @@ abstract class JobsContract {
     }
 
     private static <T> T with(Class<T> type, T real, String method, Supplier<Object> result) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, called, values) -> {
-            try {
-                return called.getName().equals(method) ? result.get() : called.invoke(real, values);
-            } catch (InvocationTargetException e) {
-                throw e.getTargetException();
-            }
-        }));
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, called, values) -> {
+                    try {
+                        return called.getName().equals(method) ? result.get() : called.invoke(real, values);
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                }));
     }
 
     @Test

@@ -178,7 +178,8 @@ public final class NodeJobs {
         private void reportIfOverdue(OpenJob job) {
             JobStatus status = job.status();
             long now = locks.time().nanos();
-            boolean isRefused = locks.condition().phase() == Condition.Phase.REFUSED; // it knows nothing, and has logged why
+            boolean isRefused =
+                    locks.condition().phase() == Condition.Phase.REFUSED; // it knows nothing, and has logged why
             if (status.overdue() && !isRefused && now >= remindAt.getOrDefault(job.id(), 0L)) {
                 remindAt.put(job.id(), Time.plus(now, REMINDER_NANOS));
                 JobLog.overdue(job.label(), status);

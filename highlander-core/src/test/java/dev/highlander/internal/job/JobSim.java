@@ -283,7 +283,9 @@ final class JobSim {
     void useStore(Node node, Supplier<Runnable> statement, Runnable failed) {
         if (isStormy() && (now < storeDownUntil || chance(3))) {
             if (now >= storeDownUntil || chance(2)) {
-                after(between(1, 20 * SECOND), statement::get);
+                after(between(1, 20 * SECOND), () -> {
+                    Runnable unused = statement.get();
+                });
             }
             node.after(between(1, 2 * SECOND), failed);
             return;

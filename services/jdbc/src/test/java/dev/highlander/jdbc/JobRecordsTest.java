@@ -46,7 +46,8 @@ final class JobRecordsTest {
         String remedy = absence.orElseThrow().remedy();
         Administrator.execute(
                 url,
-                remedy.substring("Execute \"".length(), remedy.lastIndexOf("\".")).split("; ", -1));
+                remedy.substring("Execute \"".length(), remedy.lastIndexOf("\"."))
+                        .split("; ", -1));
     }
 
     private static LockService visitorOf(String url) {
@@ -176,7 +177,9 @@ final class JobRecordsTest {
 
                 try (Connection last = pool.getConnection()) {
                     assertThatThrownBy(locks.jobRecords()::readAll).isInstanceOf(LocksUnavailableException.class);
-                    assertThat(locks.jobRecords().absence()).as("exhausted for a while").isEmpty();
+                    assertThat(locks.jobRecords().absence())
+                            .as("exhausted for a while")
+                            .isEmpty();
                     assertThat(last.isClosed()).isFalse();
                 }
             }
@@ -187,7 +190,8 @@ final class JobRecordsTest {
     void a_call_that_waits_for_a_pool_delays_no_key_and_leaves_no_waiter() throws Exception {
         try (BasicDataSource pool = pool(1);
                 JdbcLocks locks = JdbcLocks.connect(pool)) {
-            Thread caller = new Thread(() -> assertThatThrownBy(() -> locks.jobRecords().read(List.of(ID))));
+            Thread caller =
+                    new Thread(() -> assertThatThrownBy(() -> locks.jobRecords().read(List.of(ID))));
             caller.start();
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> pool.getConnectionPool() != null
@@ -196,7 +200,8 @@ final class JobRecordsTest {
             new Claimed(locks, "relay").end();
             caller.interrupt();
 
-            await().atMost(Duration.ofMinutes(2)).until(() -> pool.getConnectionPool().getNumWaiters() == 0);
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> pool.getConnectionPool().getNumWaiters() == 0);
         }
     }
 }

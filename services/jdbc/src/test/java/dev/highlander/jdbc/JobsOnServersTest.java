@@ -73,7 +73,8 @@ final class JobsOnServersTest {
                 Highlander holder = Highlander.with(first).withoutShutdownHook();
                 Highlander standby = Highlander.with(second).withoutShutdownHook()) {
             schedule(holder, ownKeys);
-            await().atMost(LIMIT).until(() -> count(ofHolder, "highlander_job (namespace_id, job_id, text_kept) values") == JOBS);
+            await().atMost(LIMIT)
+                    .until(() -> count(ofHolder, "highlander_job (namespace_id, job_id, text_kept) values") == JOBS);
             schedule(standby, ownKeys);
             await().atMost(LIMIT).until(() -> nextTicks(standby).equals(nextTicks(holder))); // it has read all records
             assertThat(standby.jobs()).hasSize(JOBS);

@@ -43,7 +43,10 @@ class JobThatIsNoBeanTest extends ScheduledFixture {
     @Test
     @SuppressWarnings("NullAway")
     void an_object_without_a_name_can_be_initialised() {
-        Fakes.granted().run(context -> assertThat(context.getAutowireCapableBeanFactory().initializeBean("any", null)).isEqualTo("any"));
+        Fakes.granted()
+                .run(context -> assertThat(
+                                context.getAutowireCapableBeanFactory().initializeBean("any", null))
+                        .isEqualTo("any"));
     }
 
     static class Export {

@@ -22,7 +22,9 @@ class RunByHandTakesTheTickTest extends ScheduledFixture {
         ScheduledTaskHolder holder = context.getBean(ScheduledTaskHolder.class);
         return await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> List.copyOf(holder.getScheduledTasks()), all -> all.size() == 1 && all.get(0).nextExecution() != null)
+                .until(
+                        () -> List.copyOf(holder.getScheduledTasks()),
+                        all -> all.size() == 1 && all.get(0).nextExecution() != null)
                 .get(0);
     }
 

@@ -49,7 +49,8 @@ final class ScheduledJob {
     private final ThreadLocal<Run> entering = new ThreadLocal<>();
 
     /** Gets the error of the next run by hand, at its end. */
-    private final AtomicReference<CompletableFuture<Optional<Throwable>>> nextByHand = new AtomicReference<>(new CompletableFuture<>());
+    private final AtomicReference<CompletableFuture<Optional<Throwable>>> nextByHand =
+            new AtomicReference<>(new CompletableFuture<>());
 
     /** The latest error that the scheduler's handler has had. */
     private volatile @Nullable Throwable handled;
