@@ -13,6 +13,7 @@ import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -172,7 +173,7 @@ final class ScheduledJob {
     /** Asks for a run outside the schedule. Like the runnable of a plain task, it returns at the run's end and throws its error. */
     private void runByHand() {
         long token = term().map(Term::token).orElseThrow(this::notHere);
-        CompletableFuture<Optional<Throwable>> end = nextByHand.get();
+        CompletableFuture<Optional<Throwable>> end = Objects.requireNonNull(nextByHand.get());
         try {
             Receipt receipt = highlander.request(Request.runNow(key, name));
             if (!receipt.succeeded()) {

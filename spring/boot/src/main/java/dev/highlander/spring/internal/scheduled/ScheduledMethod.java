@@ -4,6 +4,7 @@ import dev.highlander.job.Run;
 import dev.highlander.spring.internal.Beans;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -39,7 +40,11 @@ public record ScheduledMethod(Object bean, Method annotated, Method invocable) {
     void call(Run run, @Nullable ObservationRegistry observations) {
         ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(bean, invocable);
         ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
-                .observation(null, new DefaultScheduledTaskObservationConvention(), () -> context, observations)
+                .observation(
+                        null,
+                        new DefaultScheduledTaskObservationConvention(),
+                        () -> context,
+                        Objects.requireNonNullElse(observations, ObservationRegistry.NOOP))
                 .observe(() -> {
                     call(run);
                     context.setComplete(true);
