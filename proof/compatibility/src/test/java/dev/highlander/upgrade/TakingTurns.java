@@ -28,7 +28,7 @@ class TakingTurns {
     private static final Semaphore RAN = new Semaphore(0);
     private static String url = "";
 
-    /** A task of 0.2.0 does not know its tick, but the table has it by now. */
+    /** A task of 0.2.0 does not know its tick, but the table has a time between that tick and the next. */
     @ClusterSingleton(value = "reports", catchUp = true)
     @Scheduled(cron = "*/3 * * * * *", zone = "UTC")
     void report() throws SQLException {
@@ -36,7 +36,7 @@ class TakingTurns {
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("select tick from highlander_ticks")) {
             while (row.next()) {
-                System.out.println(RUNS + row.getTimestamp(1).toInstant());
+                System.out.println(RUNS + row.getTimestamp(1).getTime() / 3000);
             }
         } finally {
             RAN.release();
