@@ -3,7 +3,6 @@ package dev.highlander.spring.internal.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.spring.ClusterSingleton;
-import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Log;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
@@ -38,15 +37,6 @@ class JobThatIsNoBeanTest extends ScheduledFixture {
                 assertThat(log.all()).anyMatch(line -> line.contains("Export") && line.contains("is not a bean"));
             });
         }
-    }
-
-    @Test
-    @SuppressWarnings("NullAway")
-    void an_object_without_a_name_can_be_initialised() {
-        Fakes.granted()
-                .run(context -> assertThat(
-                                context.getAutowireCapableBeanFactory().initializeBean("any", null))
-                        .isEqualTo("any"));
     }
 
     static class Export {

@@ -50,8 +50,7 @@ public final class UnguardedCallCheck
 
     /** Spring schedules objects from {@code createBean} and the like, but the search for singletons sees only beans. */
     @Override
-    public Object postProcessBeforeInitialization(Object bean, @Nullable String given) {
-        String name = given == null ? "" : given; // applications pass null to initializeBean
+    public Object postProcessBeforeInitialization(Object bean, String name) {
         if (beans != null && !beans.containsBean(name)) {
             Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
             if (SingletonAnnotations.of(beans, name, type).areThere() && strays.add(type) && started && isStray(type)) {
