@@ -159,8 +159,11 @@
             <ignoredUnusedDeclaredDependency>com.mysql:mysql-connector-j</ignoredUnusedDeclaredDependency>
             <ignoredUnusedDeclaredDependency>io.agroal</ignoredUnusedDeclaredDependency>
             <ignoredUnusedDeclaredDependency>com.mchange</ignoredUnusedDeclaredDependency>
-            <ignoredUnusedDeclaredDependency>org.apache.commons:commons-dbcp2</ignoredUnusedDeclaredDependency>
           </ignoredUnusedDeclaredDependencies>
+          <!-- The methods of DBCP name types of this library, which comes with it. -->
+          <ignoredUsedUndeclaredDependencies>
+            <ignoredUsedUndeclaredDependency>org.apache.commons:commons-pool2</ignoredUsedUndeclaredDependency>
+          </ignoredUsedUndeclaredDependencies>
         </configuration>
       </plugin>
     </plugins>

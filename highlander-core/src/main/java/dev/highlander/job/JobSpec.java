@@ -25,7 +25,7 @@ public final class JobSpec {
     private static final Duration LONGEST = Duration.ofDays(36_500);
     private static final int MOST_RETRIES = 100;
 
-    /** What happens to a tick that is due while its job still runs. Two runs of a job never overlap. */
+    /** The fate of a tick that is due while its job still runs. Two runs of a job never overlap. */
     public enum Overlap {
         /** The tick is skipped. This is the default for calendars. */
         SKIP,

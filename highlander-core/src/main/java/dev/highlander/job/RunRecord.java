@@ -31,7 +31,7 @@ public record RunRecord(
         Optional<Instant> began,
         Optional<Instant> ended,
         String detail) {
-    /** What can become of a tick. */
+    /** The outcomes of a tick. */
     public enum Outcome {
         /** The run has begun, and no end is recorded yet. */
         RUNNING,

@@ -86,7 +86,7 @@ final class JobLog {
                 status.running()
                         .map(run ->
                                 "is overdue, because its run of " + run.began().orElse(run.tick()) + " on " + run.node()
-                                        + " has not ended. If it hangs, give the job a time limit.")
+                                        + " has not ended. If it hangs, a thread dump of that node shows where.")
                         .orElseGet(() -> "is overdue: its tick of "
                                 + status.next().map(Instant::toString).orElse("")
                                 + " has not begun. "

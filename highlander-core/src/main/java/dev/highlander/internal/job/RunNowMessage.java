@@ -24,7 +24,7 @@ public sealed interface RunNowMessage {
      */
     record Ticket(String handler, long issued) {}
 
-    /** Where a node has the record of a job. */
+    /** The place in which a node has the record of a job. */
     enum Kept {
         STORED,
         /** The node tells the record to those who ask. */

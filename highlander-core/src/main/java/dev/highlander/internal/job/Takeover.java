@@ -29,7 +29,7 @@ class Takeover {
     private final Schedule schedule;
 
     /**
-     * What a term has learnt about earlier ones.
+     * The knowledge of a term about earlier ones.
      *
      * @param stored whether the record comes from a store, and not from other nodes
      * @param former the time up to which ticks have begun, by the table that is shared with nodes of 0.2.0

@@ -72,7 +72,7 @@ final class TermRecord {
         return store.read(List.of(job.id())).getOrDefault(job.id(), "");
     }
 
-    /** What other nodes have told; empty unless this term knows that there is no store. */
+    /** The record that other nodes have told; empty unless this term knows that there is no store. */
     Optional<Found> told() {
         Reading reading = first;
         return reading == null || reading.text.isPresent()

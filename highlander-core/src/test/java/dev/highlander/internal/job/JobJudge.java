@@ -47,7 +47,7 @@ final class JobJudge {
         final NavigableSet<Long> begun = new TreeSet<>();
         final Map<Try, Outcome> tries = new HashMap<>();
         final Set<Try> recorded = new HashSet<>();
-        /** What the records have said about each tick, also after it has left their history. */
+        /** The entries of the records for each tick, also after it has left their history. */
         final NavigableMap<Long, Outcome> accounts = new TreeMap<>();
 
         long lastBegin;

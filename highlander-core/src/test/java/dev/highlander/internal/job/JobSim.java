@@ -64,7 +64,7 @@ final class JobSim {
         }
     }
 
-    /** What a mutant may replace. */
+    /** The parts that a mutant may replace. */
     interface Parts {
         default JobMachine machine(JobTerm term) {
             return new JobMachine(term);

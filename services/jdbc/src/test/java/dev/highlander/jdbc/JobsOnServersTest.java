@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What jobs cost on a real server, and each server's own errors for their table. The SQL in a remedy must work. */
+/** The cost of jobs on a real server, and each server's own errors for their table. The SQL in a remedy must work. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 final class JobsOnServersTest {

@@ -1,7 +1,7 @@
 package dev.highlander.jdbc.internal.sql;
 
 /**
- * Where a node has found its tables. A second connection names that place in each statement, because a pool may hand out a
+ * The place of a node's tables. A second connection names that place in each statement, because a pool may hand out a
  * connection on which the application has selected another schema.
  *
  * @param prefix the quoted schema and a dot; empty if the server does not tell

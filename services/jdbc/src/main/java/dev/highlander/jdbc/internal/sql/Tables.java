@@ -63,7 +63,7 @@ public final class Tables {
         return statements.dialect();
     }
 
-    /** Where the tables are. Null before the first {@link Request.Look} on this connection. */
+    /** The place of the tables. Null before the first {@link Request.Look} on this connection. */
     public @Nullable TablePlace place() {
         return place;
     }
