@@ -67,7 +67,7 @@ class Lineage {
     private Map<ClusterKey, Latest> inherited = Map.of();
     private @Nullable ViewId inheritedFrom;
     private @Nullable ClusterView view;
-    private List<Peer> membersBefore = List.of();
+    private @Nullable ClusterView viewBefore;
     private boolean hasForgotten;
 
     /**
@@ -138,7 +138,7 @@ class Lineage {
             inherited = latest(ended);
             inheritedFrom = view.id();
         }
-        membersBefore = view == null ? List.of() : view.members();
+        viewBefore = view;
         view = next;
         started.keySet().retainAll(next.members());
         ofThisView.clear();
@@ -181,12 +181,22 @@ class Lineage {
 
     /** Without a quorum, a newcomer that has started a child comes from the other side of a split. */
     private boolean isInheritanceValid() {
+        ClusterView before = viewBefore;
+        List<Peer> membersBefore = before == null ? List.of() : before.members();
         for (Map.Entry<Peer, Ack> each : started.entrySet()) {
             if (!hasQuorum && each.getValue().highest() > 0 && !membersBefore.contains(each.getKey())) {
                 return false;
             }
         }
-        return view != null && inheritedFrom != null && follows(inheritedFrom, view.id());
+        return view != null
+                && inheritedFrom != null
+                && follows(inheritedFrom, view.id())
+                && (before == null || !isRival(before.id(), inheritedFrom));
+    }
+
+    /** Another coordinator may have made a view with the same number, and granted keys in it. */
+    private static boolean isRival(ViewId one, ViewId other) {
+        return one.number() == other.number() && !one.equals(other);
     }
 
     private Latest inherited(ClusterKey key) {
