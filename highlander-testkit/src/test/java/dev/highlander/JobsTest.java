@@ -135,6 +135,23 @@ class JobsTest {
     }
 
     @Test
+    void the_deployment_that_turns_the_store_on_repeats_no_run_and_keeps_the_history() {
+        shared.store.storeJobRecords(false);
+        JobSpec daily = JobSpec.of("mail", Schedule.fixedRate(ofDays(1)), this::note);
+        Highlander old = node("old", daily);
+        until(ofHours(5));
+        shared.store.storeJobRecords(true);
+        Highlander next = node("new", daily);
+
+        stop(old);
+        until(ofHours(25));
+
+        assertThat(runs).containsExactly("old 0", "new 1440");
+        assertThat(status(next).stored()).isTrue();
+        assertThat(status(next).history()).hasSize(2);
+    }
+
+    @Test
     void a_rate_can_begin_anew_in_each_term() {
         JobSpec daily = JobSpec.of("mail", Schedule.fixedRate(ofDays(1)).anewEachTerm(), this::note);
         Highlander old = node("old", daily);

@@ -56,8 +56,21 @@ final class TermRecord {
             if (reading.text.isEmpty()) {
                 book.ask(List.of(job));
             }
-            then.accept(told().orElseGet(() -> new Found(true, job.latestOf(expected), reading.former)));
+            then.accept(told().orElseGet(() -> new Found(true, handedOver().or(() -> job.latestOf(expected)), reading.former)));
         });
+    }
+
+    /**
+     * The last record of the term just before, if that term stored none and has stopped. So a deployment that turns the store on
+     * goes on where it was. A text never overrules what that term has stored, because sending one takes no right.
+     */
+    private Optional<JobRecord> handedOver() {
+        long stored = JobRecord.parse(expected).map(JobRecord::term).orElse(0L);
+        return job.told()
+                .flatMap(told -> JobRecord.parse(told.content()))
+                .filter(told -> told.ending() != Ending.OPEN
+                        && told.term() == term.previousToken().orElse(-1)
+                        && told.term() > stored);
     }
 
     private Reading readNow(JobRecords store) {
