@@ -177,7 +177,10 @@ final class ClusterProtocol {
         mailbox.install(next);
         if (lineage != null) {
             lineage.install(next, registry);
-            mailbox.meet(installed.self(), next, now.at());
+            // On a user's channel, a newcomer may have no locks yet, and its application would receive the greeting.
+            if (lineage.ownsChannel()) {
+                mailbox.meet(installed.self(), next, now.at());
+            }
         }
         Registry previous = registry;
         registry = null;

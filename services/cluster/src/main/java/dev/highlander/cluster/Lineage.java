@@ -79,6 +79,10 @@ class Lineage {
         this.ownsChannel = ownsChannel;
     }
 
+    boolean ownsChannel() {
+        return ownsChannel;
+    }
+
     /** A view with a number between the two could have started a term. Two views with one number can't both have a quorum. */
     boolean follows(ViewId earlier, ViewId later) {
         return later.number() == earlier.number() + 1;
