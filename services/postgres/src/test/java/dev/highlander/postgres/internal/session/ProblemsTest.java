@@ -308,7 +308,7 @@ class ProblemsTest {
             08004 | AUTHENTICATION       | Give the password that the server asks for, or an sslmode that it speaks; see its pg_hba.conf.
             3D000 | NO_DATABASE          | Create the database or correct its name in the URL.
             42501 | PRIVILEGE            | Grant it; Highlander needs CONNECT on the database, and with a ledger the use of its tables.
-            53300 | TOO_MANY_CONNECTIONS | Raise max_connections, or the role's CONNECTION LIMIT; each node needs one connection.
+            53300 | TOO_MANY_CONNECTIONS | Raise max_connections, or the role's CONNECTION LIMIT; each node needs one connection, and a second for jobs.
             53200 | LOCK_TABLE_FULL      | Raise max_locks_per_transaction (the table holds it times max_connections) and restart the server, or run fewer keys.
             54000 | NOTIFY_QUEUE_FULL    | End the session that listens and has been in one transaction for the longest time; the queue can't be emptied before.
             55P03 | LEDGER_LOCKED        | End what has locked it, such as VACUUM FULL or ALTER TABLE, or what that itself waits for.
