@@ -20,6 +20,7 @@ final class ShutdownLogging implements Filter {
             Logger.getLogger("dev.highlander"),
             Logger.getLogger("dev.highlander.cluster"),
             Logger.getLogger("dev.highlander.jdbc"),
+            Logger.getLogger("dev.highlander.job"),
             Logger.getLogger("dev.highlander.lock"),
             Logger.getLogger("dev.highlander.postgres"),
             Logger.getLogger("dev.highlander.requests"),
