@@ -56,7 +56,8 @@ final class TermRecord {
             if (reading.text.isEmpty()) {
                 book.ask(List.of(job));
             }
-            then.accept(told().orElseGet(() -> new Found(true, handedOver().or(() -> job.latestOf(expected)), reading.former)));
+            then.accept(told().orElseGet(
+                            () -> new Found(true, handedOver().or(() -> job.latestOf(expected)), reading.former)));
         });
     }
 
