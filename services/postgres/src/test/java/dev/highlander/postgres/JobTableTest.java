@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Where the table of job records is, who creates it, and what a node says if it can't use it. */
+/** The table of job records: its place, its creation, and the message of a node that can't use it. */
 final class JobTableTest {
     private static final String ID = UUID.randomUUID().toString();
 
