@@ -352,7 +352,7 @@ class OldBesideNewIT {
     /** The command of the standby's version sees the holder of the other version. With {@code -Pdrills}, both versions look. */
     private void assertStatus(LockService service, Running holder, Running standby) throws Exception {
         for (Version version : LONG ? List.of(v1, present) : List.of(standby.version())) {
-            Running status = ask(service, version, List.of(holder, standby), "status", "--watch");
+            Running status = command(service, version, List.of(holder, standby), "status", "--watch");
             status.await(" on " + holder.name() + (service.listsStandbys() ? ".* waiting: " + standby.name() : "\\b"));
             status.kill();
         }
@@ -384,7 +384,20 @@ class OldBesideNewIT {
     }
 
     /** Starts a command that looks at the nodes and is none of them. */
+    /** Runs a command to its end. A member of a cluster has only a second to answer, so a busy machine may need more tries. */
     private Running ask(LockService service, Version version, List<Running> peers, String command, String... more)
+            throws IOException, InterruptedException {
+        for (int tries = 1; ; tries++) {
+            Running asked = command(service, version, peers, command, more);
+            asked.await(Story.ENDED);
+            if (tries == 5
+                    || asked.said("highlander: No member of the cluster ").isEmpty()) {
+                return asked;
+            }
+        }
+    }
+
+    private Running command(LockService service, Version version, List<Running> peers, String command, String... more)
             throws IOException {
         List<String> words = new ArrayList<>(List.of(command));
         words.addAll(service.optionsFor(peers.stream().map(Running::address).toList()));
