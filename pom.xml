@@ -26,6 +26,9 @@
     <module>services/postgres</module>
     <module>highlander-micrometer</module>
     <module>services/cluster</module>
+    <module>services/store</module>
+    <module>services/kubernetes</module>
+    <module>services/redis</module>
     <module>spring/boot</module>
     <module>spring/boot-4</module>
     <module>spring/boot-3</module>

@@ -66,6 +66,21 @@
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
+        <artifactId>highlander-store</artifactId>
+        <version>0.3.0-SNAPSHOT</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-kubernetes</artifactId>
+        <version>0.3.0-SNAPSHOT</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-redis</artifactId>
+        <version>0.3.0-SNAPSHOT</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
         <artifactId>highlander-spring-boot</artifactId>
         <version>0.3.0-SNAPSHOT</version>
       </dependency>

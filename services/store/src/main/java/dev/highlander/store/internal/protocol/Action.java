@@ -1,0 +1,52 @@
+package dev.highlander.store.internal.protocol;
+
+import dev.highlander.lock.Loss;
+import dev.highlander.spi.Moment;
+import dev.highlander.store.spi.Content;
+import dev.highlander.store.spi.Item;
+import java.util.OptionalLong;
+
+/** An order of the {@link RecordProtocol} to its runner. */
+public sealed interface Action {
+    /** End any earlier view, and follow the store anew. Pass {@code view} with its events. */
+    record Follow(long view) implements Action {}
+
+    /** A request that {@link RecordProtocol#replied} or {@link RecordProtocol#failed} answers, exactly once. */
+    sealed interface Write extends Action {
+        String name();
+    }
+
+    record Create(String name, Content content) implements Write {}
+
+    record Replace(Item old, Content content) implements Write {
+        @Override
+        public String name() {
+            return old.name();
+        }
+    }
+
+    record Delete(Item old) implements Write {
+        @Override
+        public String name() {
+            return old.name();
+        }
+    }
+
+    /** The child may start. The hold lasts for a lease after {@code from}. */
+    record Grant(long claim, long hold, long token, OptionalLong previous, Moment from) implements Action {}
+
+    /** The hold lasts for a lease after {@code from}. */
+    record Extend(long hold, Moment from) implements Action {}
+
+    /** The hold is never extended again. */
+    record Lose(long hold, Loss why) implements Action {}
+
+    /** A view has shown the heartbeat that was sent at {@code sent}. This precedes the extensions that follow from it. */
+    record Confirmed(Moment sent) implements Action {}
+
+    /** A text has arrived. */
+    record Told(String text) implements Action {}
+
+    /** A key that this node wants can't be taken before {@code until}, because its record proves nothing. */
+    record Unsealed(String key, long until) implements Action {}
+}

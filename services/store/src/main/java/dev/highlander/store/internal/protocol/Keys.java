@@ -1,0 +1,247 @@
+package dev.highlander.store.internal.protocol;
+
+import dev.highlander.lock.Loss;
+import dev.highlander.spi.Moment;
+import dev.highlander.store.internal.protocol.Contest.Tenure;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for keys: trust, take and release. Only a view grants or extends a hold; a reply never does.
+ *
+ * <p>This class is not final, so that tests can drop each rule.
+ */
+class Keys {
+    /** Another elector's own lease is obeyed up to this length. */
+    private static final long LONGEST_FOREIGN_SECONDS = 86_400;
+
+    private final RecordRules rules;
+    private final View view;
+    private final Drafts drafts;
+    private final Orders orders;
+
+    /** In an order that differs by node, so that nodes seldom race for the same key. */
+    private final Map<String, Contest> contests;
+
+    private final Map<Long, Contest> byClaim = new HashMap<>();
+    private final Map<Long, Contest> byHold = new HashMap<>();
+    private long lastHold;
+
+    Keys(RecordRules rules, Identity identity, View view, Drafts drafts, Orders orders) {
+        this.rules = rules;
+        this.view = view;
+        this.drafts = drafts;
+        this.orders = orders;
+        int salt = 2 * identity.node().hashCode() * 0x9E3779B9 + 1;
+        this.contests = new TreeMap<>(
+                Comparator.comparingInt((String name) -> name.hashCode() * salt).thenComparing(name -> name));
+    }
+
+    void claim(long claim, String name, String key, boolean isShared) {
+        Contest contest = contests.computeIfAbsent(name, any -> new Contest(name, key, isShared));
+        contest.claims.add(claim);
+        byClaim.put(claim, contest);
+    }
+
+    void withdraw(long claim) {
+        Contest contest = byClaim.remove(claim);
+        if (contest != null) {
+            contest.claims.remove(claim);
+        }
+    }
+
+    void withdrawAll() {
+        List.copyOf(byClaim.keySet()).forEach(this::withdraw);
+    }
+
+    /** The child of this hold is down. */
+    void released(long hold, long now) {
+        Contest contest = byHold.remove(hold);
+        if (contest != null) {
+            Tenure held = Objects.requireNonNull(contest.held);
+            held.run.holds--;
+            contest.held = null;
+            contest.leftUntil = now + rules.turn();
+            if (contest.claims.remove(held.claim)) {
+                contest.claims.add(held.claim);
+            }
+        }
+    }
+
+    boolean holdsAny() {
+        return !byHold.isEmpty();
+    }
+
+    void loseAll(Loss why) {
+        contests.values().forEach(contest -> lose(contest.held, why));
+    }
+
+    private void lose(@Nullable Tenure held, Loss why) {
+        if (held != null && !held.isLost) {
+            held.isLost = true;
+            orders.add(new Action.Lose(held.id, why));
+        }
+    }
+
+    /** Extends each hold that the view shows, and loses the others. The view must show {@code run} as alive. */
+    void check(Run run, Moment now) {
+        for (Contest contest : contests.values()) {
+            Tenure held = contest.held;
+            if (held == null || held.isLost) {
+                continue;
+            }
+            Reading key = view.get(contest.name);
+            if (!shows(key, held)) {
+                lose(held, Loss.REVOKED);
+                continue;
+            }
+            Moment from = trustFrom(contest, key, run, now);
+            if (from != null && from.at() > held.from.at()) {
+                held.from = from;
+                orders.add(new Action.Extend(held.id, from));
+            }
+            if (contest.isShared && key != null) {
+                renew(key, now);
+            }
+        }
+    }
+
+    boolean shows(@Nullable Reading key, Tenure held) {
+        return key != null && key.run().equals(held.run.name) && key.token() == held.token;
+    }
+
+    /** Another elector looks only at the key, so trust in a shared key counts from the older of both writes. */
+    @Nullable
+    Moment trustFrom(Contest contest, @Nullable Reading key, Run run, Moment now) {
+        Moment beat = run.confirmed;
+        if (!contest.isShared || beat == null || key == null) {
+            return beat;
+        }
+        Moment renewed = drafts.sent(key);
+        return renewed == null ? null : renewed.at() < beat.at() ? rules.trustFrom(renewed, now) : beat;
+    }
+
+    /** A renewal is as urgent as a heartbeat, so it waits for no other write. */
+    private void renew(Reading key, Moment now) {
+        Moment renewed = drafts.sent(key);
+        long due = renewed == null ? 0 : renewed.at() + rules.lease().heartbeat();
+        if (orders.hasCome(due, now.at()) && orders.mayRepeat(key.name(), key, now.at())) {
+            orders.write(drafts.renewal(key, now), key);
+        }
+    }
+
+    /** Grants the keys that this run has taken, and takes those that it may. */
+    void pursue(Run run, Moment now) {
+        for (Contest contest : contests.values()) {
+            if (contest.held != null || contest.claims.isEmpty()) {
+                continue;
+            }
+            Reading key = view.get(contest.name);
+            if (key == null) {
+                if (orders.mayWrite(contest.name, null, now.at())) {
+                    orders.write(drafts.newKey(contest, now), null);
+                }
+            } else if (key.run().equals(run.name)) {
+                grant(contest, key, run, now);
+            } else if (mayTake(contest, key, now)
+                    && orders.hasCome(contest.leftUntil, now.at())
+                    && orders.mayWrite(contest.name, key, now.at())) {
+                take(contest, key, run, now);
+            }
+        }
+    }
+
+    private void grant(Contest contest, Reading key, Run run, Moment now) {
+        Moment from = trustFrom(contest, key, run, now);
+        if (from == null || !isUnused(contest, key)) {
+            return;
+        }
+        Tenure held = new Tenure(++lastHold, contest.claims.element(), run, key.token(), from);
+        run.holds++;
+        contest.held = held;
+        contest.firstTaken = 0;
+        contest.lastGranted = key.token();
+        contest.wasUnsealed = false;
+        byHold.put(held.id, contest);
+        OptionalLong previous = key.previous() == 0 ? OptionalLong.empty() : OptionalLong.of(key.previous());
+        orders.add(new Action.Grant(held.claim, held.id, held.token, previous, from));
+    }
+
+    /** A token that was released or lost never runs again. */
+    boolean isUnused(Contest contest, Reading key) {
+        return contest.firstTaken > 0 && key.token() >= contest.firstTaken;
+    }
+
+    /** Whether the view proves that all earlier children of the key are down. A missing record proves nothing. */
+    boolean mayTake(Contest contest, Reading key, Moment now) {
+        if (!key.isSealed()) {
+            return standsStill(contest, key, now.at());
+        }
+        if (key.run().isEmpty()) {
+            return true;
+        }
+        Reading holder = view.get(key.run());
+        if (holder == null && orders.mayWrite(key.run(), null, now.at())) {
+            orders.write(drafts.standIn(key, now), null);
+        }
+        return holder != null && holder.isOver();
+    }
+
+    private boolean standsStill(Contest contest, Reading key, long now) {
+        long foreign =
+                contest.isShared ? Math.min(key.content().seconds(), LONGEST_FOREIGN_SECONDS) * 1_000_000_000L : 0;
+        long until = key.seenAt() + rules.stillAfter(Math.max(Math.max(view.longestLease(), key.lease()), foreign));
+        if (!contest.wasUnsealed && until > now) {
+            contest.wasUnsealed = true;
+            orders.add(new Action.Unsealed(contest.key, until));
+        }
+        return orders.hasCome(until, now);
+    }
+
+    private void take(Contest contest, Reading key, Run run, Moment now) {
+        long token = rules.nextToken(key.token(), Math.max(contest.lastGranted, contest.firstTaken), now);
+        long previous = !key.isSealed() ? 0 : key.run().isEmpty() ? key.previous() : key.token();
+        contest.firstTaken = contest.firstTaken == 0 ? token : contest.firstTaken;
+        orders.write(drafts.take(key, contest, run, token, previous, now), key);
+    }
+
+    /** Frees the keys that the view shows as this run's, and that it does not use. That covers takes whose reply was lost. */
+    void release(Run run, Moment now) {
+        for (String name : view.keysOf(run.name)) {
+            Contest contest = contests.get(name);
+            Reading key = Objects.requireNonNull(view.get(name));
+            if (mayRelease(contest, key, run, now) && orders.mayWrite(name, key, now.at())) {
+                boolean neverRan = contest != null && isUnused(contest, key);
+                if (contest != null) {
+                    // The write may be carried out at any later time, so this token must never be granted.
+                    contest.lastGranted = Math.max(contest.lastGranted, key.token());
+                    contest.firstTaken = 0;
+                }
+                orders.write(drafts.release(key, neverRan ? key.previous() : key.token(), now), key);
+            }
+        }
+    }
+
+    boolean mayRelease(@Nullable Contest contest, Reading key, Run run, Moment now) {
+        return contest == null
+                || (contest.held == null
+                        && (contest.claims.isEmpty()
+                                || !isUnused(contest, key)
+                                || trustFrom(contest, key, run, now) == null));
+    }
+
+    /** Forgets the keys that this node neither wants nor has. */
+    void tidy(Run run) {
+        contests.values()
+                .removeIf(contest -> contest.held == null
+                        && contest.claims.isEmpty()
+                        && !orders.isWriting(contest.name)
+                        && !view.keysOf(run.name).contains(contest.name));
+    }
+}

@@ -1,0 +1,84 @@
+package dev.highlander.store.internal.protocol;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The texts between nodes. They travel in the record of their sender's run: the number of the first text, and then one text a line. A text
+ * stays there for a while, because a view may skip versions.
+ */
+final class Mail {
+    private static final int MOST_CHARACTERS = 64_000;
+    private static final int MOST_WAITING = 10_000;
+
+    private final Deque<String> waiting = new ArrayDeque<>();
+    private final Deque<Posted> posted = new ArrayDeque<>();
+    private final Map<String, Long> heardUntil = new HashMap<>();
+    private long nextNumber;
+    private long writtenUntil;
+    private int characters;
+
+    private record Posted(long number, String text, long at) {}
+
+    void say(String text) {
+        if (waiting.size() < MOST_WAITING) {
+            waiting.add(text);
+        }
+    }
+
+    /** Whether a text has not been written yet. */
+    boolean isPending() {
+        return !waiting.isEmpty() || writtenUntil < nextNumber;
+    }
+
+    /** Returns the texts for the next heartbeat. Those that were posted before {@code keepFrom} are left out, if they were written. */
+    String post(long now, long keepFrom) {
+        while (!posted.isEmpty() && posted.peek().number < writtenUntil && (posted.peek().at < keepFrom || isFull())) {
+            characters -= posted.remove().text.length() + 1;
+        }
+        while (!waiting.isEmpty() && !isFull()) {
+            characters += waiting.peek().length() + 1;
+            posted.add(new Posted(nextNumber++, waiting.remove(), now));
+        }
+        StringBuilder said = new StringBuilder(posted.isEmpty() ? "" : Long.toString(posted.peek().number));
+        posted.forEach(each -> said.append('\n').append(each.text));
+        return said.toString();
+    }
+
+    private boolean isFull() {
+        return !waiting.isEmpty() && characters + waiting.peek().length() > MOST_CHARACTERS;
+    }
+
+    /** The latest heartbeat has been written. */
+    void written() {
+        writtenUntil = nextNumber;
+    }
+
+    /** Drops the texts of a run that has ended. Texts are hints, and an old one could mislead. */
+    void clear() {
+        waiting.clear();
+        posted.clear();
+        characters = 0;
+        written();
+    }
+
+    /** Returns those texts in the record of a run that were not returned before. */
+    List<String> hear(String run, String said) {
+        List<String> lines = List.of(said.split("\n", -1));
+        if (lines.size() < 2 || !lines.get(0).matches("\\d{1,15}")) {
+            return List.of();
+        }
+        long first = Long.parseLong(lines.get(0));
+        long known = Math.max(0, heardUntil.getOrDefault(run, 0L) - first);
+        heardUntil.merge(run, first + lines.size() - 1, Math::max);
+        return lines.stream().skip(1 + known).toList();
+    }
+
+    void forgetRuns(Predicate<String> isGone) {
+        heardUntil.keySet().removeIf(isGone);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.highlander.store.internal.protocol;
+
+import dev.highlander.store.spi.Item;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The runs and keys of the store as they were at one moment, and how long each version has been known. */
+final class View {
+    private final RecordRules rules;
+    private final Map<String, Reading> runs = new LinkedHashMap<>();
+    private final Map<String, Reading> keys = new HashMap<>();
+    private final Map<String, Set<String>> keysOfRun = new HashMap<>();
+    private long longestLease;
+
+    View(RecordRules rules) {
+        this.rules = rules;
+        this.longestLease = rules.lease().nanos();
+    }
+
+    void all(List<Item> items, long now) {
+        Set<String> gone = new HashSet<>(runs.keySet());
+        gone.addAll(keys.keySet());
+        items.forEach(item -> gone.remove(item.name()));
+        changed(items, gone, now);
+    }
+
+    void changed(List<Item> items, Collection<String> deleted, long now) {
+        deleted.forEach(this::remove);
+        for (Item item : items) {
+            Reading known = get(item.name());
+            if (known == null || !isSame(known.item(), item)) {
+                remove(item.name());
+                add(rules.read(item, now));
+            }
+        }
+    }
+
+    private static boolean isSame(Item one, Item other) {
+        return one.version().equals(other.version())
+                && one.birth().equals(other.birth())
+                && one.content().written() == other.content().written();
+    }
+
+    private void add(Reading reading) {
+        boolean isRun = RecordNames.isRun(reading.name());
+        (isRun ? runs : keys).put(reading.name(), reading);
+        if (!isRun && !reading.run().isEmpty()) {
+            keysOfRun
+                    .computeIfAbsent(reading.run(), any -> new LinkedHashSet<>())
+                    .add(reading.name());
+        }
+        if (isRun && !reading.isVisitor() && !reading.isOver()) {
+            longestLease = Math.max(longestLease, reading.lease());
+        }
+    }
+
+    private void remove(String name) {
+        runs.remove(name);
+        Reading key = keys.remove(name);
+        if (key != null) {
+            keysOfRun.computeIfPresent(key.run(), (run, names) -> names.remove(name) && names.isEmpty() ? null : names);
+        }
+    }
+
+    @Nullable
+    Reading get(String name) {
+        return (RecordNames.isRun(name) ? runs : keys).get(name);
+    }
+
+    Collection<Reading> runs() {
+        return runs.values();
+    }
+
+    /** The names of the keys that are sealed to a run. */
+    Set<String> keysOf(String run) {
+        return keysOfRun.getOrDefault(run, Set.of());
+    }
+
+    /** The longest lease of this node and of all runs that it has seen. A record without a seal may belong to any of them. */
+    long longestLease() {
+        return longestLease;
+    }
+}

@@ -1,0 +1,104 @@
+package dev.highlander.store.internal.session;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.NoteBoard;
+import dev.highlander.store.internal.protocol.RecordNames;
+import dev.highlander.store.spi.Content;
+import dev.highlander.store.spi.Item;
+import dev.highlander.store.spi.Store;
+import dev.highlander.time.Time;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The notes of a namespace, or the records of its jobs: one text in each record. No view follows them. */
+public final class Shelf implements JobRecords {
+    private static final String TEXT = "text";
+    /** Beyond this number, one list is cheaper than single reads. */
+    private static final int MOST_SINGLE_READS = 3;
+
+    private final Supplier<Store> store;
+    private final String name;
+    private final String prefix;
+    private final Time time;
+
+    private Shelf(Supplier<Store> store, String kind, Namespace namespace, Time time) {
+        this.store = store;
+        this.name = kind + "-" + RecordNames.hash(namespace.name()).substring(0, 16);
+        this.prefix = "highlander-" + name + "-";
+        this.time = time;
+    }
+
+    public static Shelf notes(Supplier<Store> store, Namespace namespace, Time time) {
+        return new Shelf(store, "note", namespace, time);
+    }
+
+    public static Shelf jobs(Supplier<Store> store, Namespace namespace, Time time) {
+        return new Shelf(store, "job", namespace, time);
+    }
+
+    @Override
+    public Optional<Problem> absence() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Map<String, String> read(Collection<String> ids) {
+        if (ids.size() > MOST_SINGLE_READS) {
+            Map<String, String> all = readAll();
+            all.keySet().retainAll(Set.copyOf(ids));
+            return all;
+        }
+        Map<String, String> texts = new HashMap<>();
+        ids.forEach(id -> store.get().read(name, prefix + id).ifPresent(item -> texts.put(id, textOf(item))));
+        return texts;
+    }
+
+    @Override
+    public Map<String, String> readAll() {
+        Map<String, String> texts = new HashMap<>();
+        for (Item item : store.get().list(name)) {
+            if (item.name().startsWith(prefix)) {
+                texts.put(item.name().substring(prefix.length()), textOf(item));
+            }
+        }
+        return texts;
+    }
+
+    /** A record whose text was removed by an edit is damaged, not absent. */
+    private static String textOf(Item item) {
+        return item.content().facts().getOrDefault(TEXT, "?");
+    }
+
+    @Override
+    public boolean replace(String id, String expected, String text) {
+        NoteBoard.check(id, text);
+        Optional<Item> old = store.get().read(name, prefix + id);
+        return old.map(Shelf::textOf).orElse("").equals(expected) && write(id, old, text);
+    }
+
+    /** Writes a text over any other. */
+    void put(String id, String text) {
+        boolean written = false;
+        while (!written) {
+            written = write(id, store.get().read(name, prefix + id), text);
+        }
+    }
+
+    private boolean write(String id, Optional<Item> old, String text) {
+        if (text.isEmpty()) {
+            return old.isEmpty() || store.get().delete(name, old.get());
+        }
+        long now = time.instant().toEpochMilli() * 1000;
+        Content content = new Content("", now, now, 1, Map.of(TEXT, text));
+        return (old.isEmpty()
+                        ? store.get().create(name, prefix + id, content)
+                        : store.get().replace(name, old.get(), content))
+                .isPresent();
+    }
+}

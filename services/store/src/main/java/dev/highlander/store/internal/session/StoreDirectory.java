@@ -1,0 +1,144 @@
+package dev.highlander.store.internal.session;
+
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Namespace;
+import dev.highlander.store.internal.protocol.Reading;
+import dev.highlander.store.internal.protocol.RecordNames;
+import dev.highlander.store.internal.protocol.RecordRules;
+import dev.highlander.store.spi.Item;
+import dev.highlander.time.Time;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the keys of a namespace from their records. A holder counts as alive if its last heartbeat is recent by the wall clock, or if
+ * another one arrives. No lock depends on this.
+ */
+public final class StoreDirectory implements KeyDirectory {
+    private static final RecordRules RULES = new RecordRules(Lease.DEFAULT);
+    private static final long POLL_MILLIS = 200;
+
+    private final Supplier<List<Item>> lists;
+    private final Namespace namespace;
+    private final Time time;
+
+    public StoreDirectory(Supplier<List<Item>> lists, Namespace namespace, Time time) {
+        this.lists = lists;
+        this.namespace = namespace;
+        this.time = time;
+    }
+
+    /** Returns the holder of a key. {@code run} is the record of the run that the key names, or null if that is missing. */
+    static Optional<Holder> holder(Reading key, @Nullable Reading run) {
+        if (run != null && run.isOver()) {
+            return Optional.empty();
+        }
+        Optional<Instant> since = Optional.of(Instant.ofEpochMilli(key.content().since() / 1000));
+        if (!key.run().isEmpty()) {
+            return Optional.of(new Holder(key.node(), Optional.empty(), OptionalLong.of(key.token()), since));
+        }
+        return Optional.empty();
+    }
+
+    static Reading read(Item item) {
+        return RULES.read(item, 0);
+    }
+
+    private Map<String, Reading> list() {
+        Map<String, Reading> all = new HashMap<>();
+        lists.get().forEach(item -> all.put(item.name(), read(item)));
+        return all;
+    }
+
+    /** Waits until each holder that seems silent has sent a heartbeat, or has stood still and so counts as dead. */
+    @Override
+    public List<Entry> read() throws InterruptedException {
+        Map<String, Reading> first = list();
+        long began = time.nanos();
+        for (Map<String, Reading> all = first; ; all = list()) {
+            List<Entry> entries = entries(first, all, time.nanos() - began);
+            if (entries.stream().noneMatch(entry -> entry.state() == State.SILENT)) {
+                return entries;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    @Override
+    public List<Entry> glance() {
+        Map<String, Reading> all = list();
+        return entries(all, all, 0);
+    }
+
+    private List<Entry> entries(Map<String, Reading> first, Map<String, Reading> all, long waited) {
+        List<Entry> entries = new ArrayList<>();
+        for (Reading record : all.values()) {
+            Key key = keyOf(record).orElse(null);
+            Reading run = all.get(record.run());
+            Optional<Holder> holder = holder(record, run);
+            if (key == null || holder.isEmpty()) {
+                continue;
+            }
+            Reading before = first.get(record.run());
+            if (run != null
+                    && (isRecent(run)
+                            || before == null
+                            || !before.item().version().equals(run.item().version()))) {
+                entries.add(Entry.held(key, holder.get()));
+            } else if (waited < RULES.stillAfter(record.lease())) {
+                entries.add(new Entry(key, State.SILENT, holder, Optional.empty()));
+            }
+        }
+        return entries;
+    }
+
+    private boolean isRecent(Reading run) {
+        long ageMillis = time.instant().toEpochMilli() - run.content().written() / 1000;
+        return !run.node().isEmpty() && Math.abs(ageMillis) < run.lease() / 2_000_000;
+    }
+
+    /** Empty for a run, for a key of another namespace, and for a record that is damaged. */
+    private Optional<Key> keyOf(Reading record) {
+        try {
+            return record.key().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(Key.parse(record.key())).filter(key -> !(key instanceof Key.Named) || isOurs(record));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private boolean isOurs(Reading record) {
+        return record.namespace().equals(namespace.name());
+    }
+
+    @Override
+    public Roster roster() {
+        List<String> connected = new ArrayList<>();
+        Set<String> nodes = new HashSet<>();
+        Set<Key> keys = new HashSet<>();
+        for (Reading record : list().values()) {
+            keyOf(record).ifPresent(keys::add);
+            if (isOurs(record) && !record.isVisitor() && !record.node().isEmpty()) {
+                nodes.add(record.node());
+                if (RecordNames.isRun(record.name()) && !record.isOver()) {
+                    connected.add(record.node());
+                }
+            }
+        }
+        return new Roster(Optional.of(connected), nodes, keys);
+    }
+}

@@ -1,0 +1,153 @@
+package dev.highlander.store.internal.session;
+
+import dev.highlander.lock.Check;
+import dev.highlander.lock.Claim;
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Node;
+import dev.highlander.lock.Notes;
+import dev.highlander.lock.Subscription;
+import dev.highlander.store.internal.protocol.Identity;
+import dev.highlander.store.internal.protocol.Reading;
+import dev.highlander.store.internal.protocol.RecordNames;
+import dev.highlander.store.internal.protocol.RecordRules;
+import dev.highlander.store.spi.Store;
+import dev.highlander.time.Time;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The locks of one node in a {@link Store}. */
+public final class StoreLocks implements Locks {
+    /** A question and its answer are one write each. The rest is for a busy server. */
+    public static final Duration ANSWER_TIME = Duration.ofSeconds(3);
+
+    private final Node node;
+    private final Identity identity;
+    private final Guarantee guarantee;
+    private final Function<Key, Optional<String>> sharedNames;
+    private final Time time;
+    private final String where;
+    private final StoreSession session;
+    private volatile boolean closed;
+
+    public StoreLocks(
+            Store store,
+            Node node,
+            Identity identity,
+            Guarantee guarantee,
+            Function<Key, Optional<String>> sharedNames,
+            Time time,
+            String where) {
+        this.node = node;
+        this.identity = identity;
+        this.guarantee = guarantee;
+        this.sharedNames = sharedNames;
+        this.time = time;
+        this.where = where;
+        this.session = new StoreSession(store, new RecordRules(guarantee.lease().orElseThrow()), identity, time, where);
+    }
+
+    @Override
+    public Claim claim(Key key, Claimant claimant) {
+        Objects.requireNonNull(claimant, "claimant");
+        if (closed) {
+            throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
+        }
+        return session.claim(key, nameOf(key), sharedNames.apply(key.normal()).isPresent(), claimant);
+    }
+
+    private String nameOf(Key key) {
+        return sharedNames.apply(key.normal()).orElseGet(() -> RecordNames.ofKey(key, identity.namespace()));
+    }
+
+    /** Asks the store, because this node's view may not show the latest take yet. */
+    @Override
+    public CompletionStage<Optional<Holder>> holder(Key key) {
+        String name = nameOf(key);
+        return CompletableFuture.supplyAsync(
+                () -> read(name)
+                        .flatMap(record -> StoreDirectory.holder(
+                                record,
+                                record.run().isEmpty()
+                                        ? null
+                                        : read(record.run()).orElse(null))),
+                work -> time.fork("highlander-holder", work));
+    }
+
+    private Optional<Reading> read(String name) {
+        return session.store().read(Store.LOCKS, name).map(StoreDirectory::read);
+    }
+
+    @Override
+    public Guarantee guarantee() {
+        return guarantee;
+    }
+
+    @Override
+    public Condition condition() {
+        return session.conditions.present();
+    }
+
+    @Override
+    public Subscription listen(Consumer<Condition> listener) {
+        return session.conditions.listen(listener);
+    }
+
+    @Override
+    public Subscription listenToChecks(Consumer<Check> listener) {
+        return session.checks.listen(listener);
+    }
+
+    @Override
+    public Optional<Messages> messages() {
+        return Optional.of(session.messages);
+    }
+
+    @Override
+    public Optional<Notes> notes() {
+        return Optional.of(session.notes.board());
+    }
+
+    @Override
+    public JobRecords jobRecords() {
+        return Shelf.jobs(session::store, identity.namespace(), time);
+    }
+
+    @Override
+    public Optional<KeyDirectory> keyDirectory() {
+        return Optional.of(new StoreDirectory(() -> session.store().list(Store.LOCKS), identity.namespace(), time));
+    }
+
+    @Override
+    public Node node() {
+        return node;
+    }
+
+    @Override
+    public Time time() {
+        return time;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        session.close();
+    }
+
+    @Override
+    public String toString() {
+        return "locks in " + where + ", namespace " + identity.namespace().name();
+    }
+}

@@ -1,0 +1,305 @@
+package dev.highlander.store.internal.session;
+
+import dev.highlander.lock.Check;
+import dev.highlander.lock.Claim;
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Listeners;
+import dev.highlander.spi.Claimants;
+import dev.highlander.spi.Closing;
+import dev.highlander.spi.Conditions;
+import dev.highlander.spi.MessageBoard;
+import dev.highlander.spi.Moment;
+import dev.highlander.spi.Trust;
+import dev.highlander.store.internal.protocol.Action;
+import dev.highlander.store.internal.protocol.Identity;
+import dev.highlander.store.internal.protocol.RecordProtocol;
+import dev.highlander.store.internal.protocol.RecordRules;
+import dev.highlander.store.internal.session.Troubles.Kind;
+import dev.highlander.store.spi.Item;
+import dev.highlander.store.spi.Store;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.DurationText;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link RecordProtocol}. The work thread delivers its events and carries out its actions. A second thread calls claimants and
+ * listeners. The view has a thread too, and so has each request while it lasts.
+ */
+final class StoreSession {
+    private static final long LONGEST_PAUSE_NANOS = 60_000_000_000L;
+    private static final long NOTES_AGAIN_NANOS = 1_000_000_000L;
+
+    final Conditions conditions = new Conditions(Condition.connecting());
+    final Listeners<Check> checks = new Listeners<>();
+    final MessageBoard messages;
+    final StoreNotes notes;
+
+    private final Store store;
+    private final RecordRules rules;
+    private final Time time;
+    private final RecordProtocol protocol;
+    private final Troubles troubles;
+    private final Agenda work;
+    private final Agenda telling;
+    private final Claimants claimants;
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    // Used on the work thread.
+    private Agenda.Timer timer = () -> {};
+    private Time.Fork follower = () -> {};
+    private long view;
+    private boolean isStepDue;
+    private boolean ended;
+    private @Nullable Moment confirmed;
+    private long unsealedUntil;
+    private boolean wasReady;
+    private boolean notesAreHeard;
+    /** Counts the reasons to read the notes again. Keys are taken only while the latest one has been met. */
+    private long notesWanted;
+
+    private long notesRead;
+
+    StoreSession(Store store, RecordRules rules, Identity identity, Time time, String where) {
+        this.store = store;
+        this.rules = rules;
+        this.time = time;
+        this.troubles = new Troubles(where);
+        this.protocol = new RecordProtocol(
+                rules, identity, () -> UUID.randomUUID().toString().replace("-", ""));
+        this.work = time.agenda("highlander-store " + identity.node());
+        this.telling = time.agenda("highlander-store-claimants " + identity.node());
+        this.claimants = new Claimants(
+                work,
+                telling,
+                claim -> handle(() -> protocol.withdraw(claim)),
+                hold -> handle(() -> protocol.release(hold, time.nanos())));
+        this.messages = new MessageBoard(text -> on(() -> protocol.say(text)), () -> {}, StoreLocks.ANSWER_TIME);
+        this.notes = new StoreNotes(
+                Shelf.notes(this::store, identity.namespace(), time),
+                time,
+                telling::execute,
+                () -> on(this::recallNotes),
+                failure -> on(() -> troubles.note(Kind.NOTES, failure)));
+        on(() -> {});
+    }
+
+    // Called from any thread.
+
+    Claim claim(Key key, String name, boolean isShared, Claimant claimant) {
+        return claimants.claim(
+                key, claimant, claim -> handle(() -> protocol.claim(claim, name, key.toString(), isShared)));
+    }
+
+    /** Withdraws every claim, and waits until the node has left the store, unless a claimant calls this. */
+    void close() {
+        CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
+        claimants.close(() -> handle(protocol::close), unreleased::complete);
+        if (!work.isCurrent() && !telling.isCurrent()) {
+            Closing.await(finished, unreleased, rules.lease());
+        }
+    }
+
+    /** Returns the store, unless this session has closed it. */
+    Store store() {
+        if (conditions.present().phase() == Condition.Phase.CLOSED) {
+            throw new IllegalStateException("These locks are closed.");
+        }
+        return store;
+    }
+
+    private void on(Runnable event) {
+        work.execute(() -> handle(event));
+    }
+
+    // Called on the work thread.
+
+    /** One step serves all events that are queued, because a step looks at every key. */
+    private void handle(Runnable event) {
+        if (ended) {
+            return;
+        }
+        event.run();
+        if (!isStepDue) {
+            isStepDue = true;
+            work.execute(this::step);
+        }
+    }
+
+    private void step() {
+        isStepDue = false;
+        timer.cancel();
+        if (ended) {
+            return;
+        }
+        List<Action> actions = protocol.step(Moment.now(time));
+        boolean hasTurned = wasReady != protocol.isReady();
+        wasReady = protocol.isReady();
+        if (hasTurned && notesAreHeard) {
+            recallNotes(); // this node may miss a request while it is away
+        }
+        if (protocol.wakeAt() != Long.MAX_VALUE) {
+            timer = work.at(protocol.wakeAt(), this::step);
+        }
+        actions.forEach(this::carryOut);
+        conditions.become(troubles.condition(wasReady && notesRead == notesWanted, store.warning()), telling::execute);
+        if (protocol.isFinished()) {
+            end();
+        }
+    }
+
+    private void carryOut(Action action) {
+        if (action instanceof Action.Follow follow) {
+            follow(follow.view());
+        } else if (action instanceof Action.Write write) {
+            send(write);
+        } else if (action instanceof Action.Grant grant) {
+            Trust trust = new Trust(grant.from(), rules.lease(), time);
+            claimants.granted(grant.claim(), grant.hold(), grant.token(), grant.previous(), trust, time.nanos());
+        } else if (action instanceof Action.Extend extend) {
+            Optional.ofNullable(claimants.trust(extend.hold())).ifPresent(trust -> trust.extend(extend.from()));
+        } else if (action instanceof Action.Lose lose) {
+            claimants.lost(lose.hold(), lose.why());
+        } else if (action instanceof Action.Confirmed beat) {
+            confirmed(beat.sent());
+        } else if (action instanceof Action.Told told) {
+            telling.execute(() -> messages.arrived(told.text()));
+        } else if (action instanceof Action.Unsealed unsealed) {
+            logWait(unsealed);
+        }
+    }
+
+    private void confirmed(Moment sent) {
+        long now = time.nanos();
+        OptionalLong left = confirmed != null && claimants.holdAny()
+                ? OptionalLong.of(confirmed.deadBy(rules.lease().nanos(), time.leap()) - now)
+                : OptionalLong.empty();
+        confirmed = sent;
+        troubles.confirmed();
+        telling.execute(() -> checks.tell(new Check(now - sent.at(), left)));
+    }
+
+    /** One line serves all keys that wait at the same time. */
+    private void logWait(Action.Unsealed key) {
+        long now = time.nanos();
+        String line = "The key " + key.key() + " is not taken for at least "
+                + DurationText.of(Duration.ofNanos(key.until() - now))
+                + ", because an earlier copy might still run. Its record is new, or something other than Highlander has written it.";
+        Level level = now >= unsealedUntil ? Level.INFO : Level.DEBUG;
+        telling.execute(() -> Troubles.LOG.log(level, line));
+        unsealedUntil = Math.max(unsealedUntil, key.until());
+    }
+
+    private void follow(long number) {
+        view = number;
+        follower.interrupt();
+        Store.Viewer viewer = new Store.Viewer() {
+            @Override
+            public void all(List<Item> items) {
+                on(() -> {
+                    troubles.note(Kind.VIEW, null);
+                    protocol.listed(number, items, time.nanos());
+                });
+            }
+
+            @Override
+            public void changed(List<Item> items, List<String> deleted) {
+                on(() -> protocol.changed(number, items, deleted, time.nanos()));
+            }
+        };
+        try {
+            follower = time.fork("highlander-store-view", () -> {
+                try {
+                    store.follow(viewer);
+                    on(() -> protocol.viewEnded(number, time.nanos()));
+                } catch (InterruptedException | RuntimeException | Error e) {
+                    viewFailed(number, e);
+                }
+            });
+        } catch (RuntimeException | Error e) { // no thread is available
+            viewFailed(number, e);
+        }
+    }
+
+    private void viewFailed(long number, Throwable failure) {
+        on(() -> {
+            if (number == view) {
+                troubles.note(Kind.VIEW, failure);
+                protocol.viewEnded(number, time.nanos());
+            }
+        });
+    }
+
+    private void send(Action.Write write) {
+        Kind kind = protocol.isOwnRun(write.name()) ? Kind.HEARTBEAT : Kind.OTHER;
+        var unused = CompletableFuture.completedFuture(write)
+                .thenApplyAsync(this::execute, request -> time.fork("highlander-store-write", request))
+                .whenComplete((result, wrapped) -> on(() -> {
+                    Throwable failure = wrapped == null ? null : wrapped.getCause();
+                    troubles.note(kind, failure);
+                    if (failure == null) {
+                        protocol.replied(write, result, time.nanos());
+                    } else {
+                        long pause = troubles.explain(failure).pause().toNanos();
+                        protocol.failed(write, Math.min(pause, LONGEST_PAUSE_NANOS), time.nanos());
+                    }
+                }));
+    }
+
+    private Optional<Item> execute(Action.Write write) {
+        if (write instanceof Action.Create create) {
+            return store.create(Store.LOCKS, create.name(), create.content());
+        }
+        if (write instanceof Action.Replace replace) {
+            return store.replace(Store.LOCKS, replace.old(), replace.content());
+        }
+        store.delete(Store.LOCKS, ((Action.Delete) write).old());
+        return Optional.empty();
+    }
+
+    private void recallNotes() {
+        notesAreHeard = true;
+        protocol.allowTakes(false);
+        notesWanted++;
+        readNotes();
+    }
+
+    /** Waits for the view, because notes that were read before it could be outdated by a request that this node never hears. */
+    private void readNotes() {
+        if (!wasReady) {
+            return;
+        }
+        long wanted = notesWanted;
+        var unused = notes.load()
+                .whenComplete((all, failure) -> on(() -> {
+                    if (wanted == notesWanted && failure == null) {
+                        notesRead = wanted;
+                        protocol.allowTakes(true);
+                    } else if (wanted == notesWanted) {
+                        work.at(time.nanos() + NOTES_AGAIN_NANOS, this::readNotes);
+                    }
+                }));
+    }
+
+    private void end() {
+        ended = true;
+        timer.cancel();
+        follower.interrupt();
+        store.close();
+        conditions.become(Condition.closed(), telling::execute);
+        telling.execute(() -> {
+            finished.complete(null);
+            telling.close();
+            work.close();
+        });
+    }
+}

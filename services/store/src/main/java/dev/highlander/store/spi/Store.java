@@ -1,0 +1,61 @@
+package dev.highlander.store.spi;
+
+import dev.highlander.lock.Condition.Problem;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One node's connection to a store that can compare and set a single record. Records lie on <em>shelves</em>, whose names have at most 63
+ * lower-case letters, digits and dashes.
+ *
+ * <p>Writes to one record must be linearizable, and a read must include every write that had completed before it. Anybody may delete or
+ * edit a record at any time.
+ *
+ * <p>Methods block, and up to twelve threads call them at once. Each but {@link #follow} must end within the limit that the store was
+ * opened with. All throw {@link StoreException} unless the outcome is certain. They must never repeat a write by themselves, and must
+ * connect again at the next call.
+ */
+public interface Store extends AutoCloseable {
+    /** The shelf of runs and keys, for all namespaces. A store that may have lost writes must forget all of this shelf. */
+    String LOCKS = "locks";
+
+    /** Creates a record. Empty if the name is taken. */
+    Optional<Item> create(String shelf, String name, Content content);
+
+    /** Replaces exactly the version {@code old}. Empty if the record has another one, or is missing: this never creates a record. */
+    Optional<Item> replace(String shelf, Item old, Content content);
+
+    /** Deletes exactly the version {@code old}. Returns false if the record has another one, or is missing. */
+    boolean delete(String shelf, Item old);
+
+    Optional<Item> read(String shelf, String name);
+
+    List<Item> list(String shelf);
+
+    /**
+     * Shows {@code viewer} all records of {@link #LOCKS}, and then each change, until the thread is interrupted. The first list must
+     * arrive within the limit. This method may return at any time, and is then called again.
+     *
+     * <p>After each call of {@code viewer}, the view must be one that the store really had at some moment. It may skip versions, but no
+     * key in it may be older than a run in it.
+     */
+    void follow(Viewer viewer) throws InterruptedException;
+
+    /** Receives a view. Its methods return at once. */
+    interface Viewer {
+        /** Replaces the whole view. */
+        void all(List<Item> items);
+
+        /** Applies changes, all at once. */
+        void changed(List<Item> items, List<String> deleted);
+    }
+
+    /** Something that an operator should fix, although the store works. Returns at once. */
+    default Optional<Problem> warning() {
+        return Optional.empty();
+    }
+
+    /** Ends all connections, without waiting for a server. */
+    @Override
+    void close();
+}

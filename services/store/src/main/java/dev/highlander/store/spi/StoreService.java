@@ -1,0 +1,102 @@
+package dev.highlander.store.spi;
+
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.Visitors;
+import dev.highlander.store.internal.protocol.Identity;
+import dev.highlander.store.internal.protocol.RecordRules;
+import dev.highlander.store.internal.session.Shelf;
+import dev.highlander.store.internal.session.StoreDirectory;
+import dev.highlander.store.internal.session.StoreLocks;
+import dev.highlander.time.Time;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** A lock service on a {@link Store}. It has messages, notes, records of jobs and a directory of keys. */
+public abstract class StoreService implements LockService {
+    private static final Duration VISITOR_LIMIT = Duration.ofSeconds(10);
+
+    private final Namespace namespace;
+
+    protected StoreService(Namespace namespace) {
+        this.namespace = namespace;
+    }
+
+    /** Returns a store at once, without connecting. Each of its requests must end within {@code limit}. */
+    protected abstract Store store(Duration limit);
+
+    /**
+     * Names the record that {@code key} shares with an elector of another library. The holder then renews that record with each
+     * heartbeat. Empty by default.
+     */
+    protected Optional<String> sharedName(Key key) {
+        return Optional.empty();
+    }
+
+    /** The clocks and threads of nodes. Tests replace them. */
+    protected Time time() {
+        return Time.system();
+    }
+
+    /** Override this if a set-up can't keep all duties of a {@link Store}. */
+    @Override
+    public Guarantee guarantee(Lease lease) {
+        return new RecordRules(lease).guarantee();
+    }
+
+    @Override
+    public final Locks open(Node node, Lease lease) {
+        return open(node, lease, false);
+    }
+
+    private Locks open(Node node, Lease lease, boolean isVisitor) {
+        Guarantee guarantee = guarantee(lease);
+        Store store = store(isVisitor ? VISITOR_LIMIT : Duration.ofNanos(lease.replyLimit()));
+        Identity identity = new Identity(node.name(), namespace, isVisitor);
+        return new StoreLocks(store, node, identity, guarantee, this::sharedName, time(), toString());
+    }
+
+    @Override
+    public final boolean guardsTextsLikeNotes() {
+        return true;
+    }
+
+    @Override
+    public final KeyDirectory keyDirectory() {
+        return new StoreDirectory(() -> visiting(store -> store.list(Store.LOCKS)), namespace, time());
+    }
+
+    @Override
+    public final Optional<Map<String, String>> notes() {
+        return Optional.of(
+                visiting(store -> Shelf.notes(() -> store, namespace, time()).readAll()));
+    }
+
+    @Override
+    public final <T> T visitJobRecords(Function<JobRecords, T> work) {
+        return visiting(store -> work.apply(Shelf.jobs(() -> store, namespace, time())));
+    }
+
+    /** A visitor's run only carries its texts. Its lease makes nobody wait. */
+    @Override
+    public final <T> T visit(Visit<T> visit) throws InterruptedException {
+        try (Locks locks = Visitors.reached(open(Node.here(), defaultLease(), true))) {
+            return visit.with(Visitors.messages(locks), locks.notes(), StoreLocks.ANSWER_TIME);
+        }
+    }
+
+    private <T> T visiting(Function<Store, T> work) {
+        try (Store store = store(VISITOR_LIMIT)) {
+            return work.apply(store);
+        }
+    }
+}

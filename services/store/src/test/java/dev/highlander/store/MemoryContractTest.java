@@ -1,0 +1,43 @@
+package dev.highlander.store;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.store.spi.Store;
+import dev.highlander.store.spi.StoreService;
+import dev.highlander.testkit.LocksContract;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Execution(ExecutionMode.CONCURRENT)
+class MemoryContractTest extends LocksContract {
+    private final MemoryStore store = new MemoryStore();
+
+    @Override
+    protected Locks open(String node, Namespace namespace) {
+        return new StoreService(namespace) {
+            @Override
+            protected Store store(Duration limit) {
+                return store;
+            }
+        }.open(Node.named(node), Lease.of(Duration.ofSeconds(4)));
+    }
+
+    @Override
+    protected Optional<Outage> outage() {
+        return Optional.of(new Outage() {
+            @Override
+            public void begin() {
+                store.reachable(false);
+            }
+
+            @Override
+            public void end() {
+                store.reachable(true);
+            }
+        });
+    }
+}
