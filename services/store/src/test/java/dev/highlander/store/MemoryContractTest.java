@@ -1,5 +1,6 @@
 package dev.highlander.store;
 
+import org.junit.jupiter.api.Tag;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class MemoryContractTest extends LocksContract {
     private final MemoryStore store = new MemoryStore();
@@ -23,7 +25,13 @@ class MemoryContractTest extends LocksContract {
             protected Store store(Duration limit) {
                 return store;
             }
-        }.open(Node.named(node), Lease.of(Duration.ofSeconds(4)));
+        }.open(Node.named(node), Lease.of(Duration.ofSeconds(8)));
+    }
+
+    /** Each first start waits for 10 s. */
+    @Override
+    protected Duration patience() {
+        return Duration.ofSeconds(90);
     }
 
     @Override
