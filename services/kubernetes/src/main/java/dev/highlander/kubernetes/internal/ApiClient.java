@@ -1,0 +1,246 @@
+package dev.highlander.kubernetes.internal;
+
+import dev.highlander.store.spi.StoreException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to an API server, from any number of threads. It throws {@link StoreException} if no answer comes.
+ *
+ * <p>It uses HTTP/1.1, so that a stalled connection delays only one request. It ignores the JVM's proxy settings, which are meant for
+ * traffic that leaves the cluster.
+ */
+public final class ApiClient implements AutoCloseable {
+    public static final String JSON = "application/json";
+    public static final String JSON_PATCH = "application/json-patch+json";
+    public static final String MERGE_PATCH = "application/merge-patch+json";
+
+    /** The kubelet replaces a token minutes before it expires. */
+    private static final long READ_AGAIN_NANOS = 60_000_000_000L;
+
+    private final Access access;
+    private final Duration limit;
+
+    // Guarded by this.
+    private @Nullable HttpClient client;
+    private Optional<String> token = Optional.empty();
+    private Optional<String> authorities = Optional.empty();
+    private long readAt = System.nanoTime();
+    private boolean hasConnections;
+    private boolean isClosed;
+
+    /** Does not connect. {@code limit} is the time for one answer. */
+    public ApiClient(Access access, Duration limit) {
+        this.access = access;
+        this.limit = limit;
+    }
+
+    /** The moment of {@link System#nanoTime} at which work that begins now has to end. */
+    public long deadline() {
+        return System.nanoTime() + limit.toNanos();
+    }
+
+    /** {@code path} begins with a slash, and its query is encoded. */
+    public Reply get(String path) {
+        return send("GET", path, JSON, null, deadline());
+    }
+
+    /** Sends {@code body} as JSON of the given type. Only a request that the server has refused with 401 is sent again. */
+    public Reply send(String method, String path, String type, @Nullable Object body, long deadline) {
+        HttpRequest.Builder request = request(path)
+                .header("Content-Type", type)
+                .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(Json.write(body)));
+        Link first = link(false);
+        Reply reply = exchange(first, request, deadline);
+        if (reply.status() != 401) {
+            return reply;
+        }
+        Link second = link(true);
+        return second.token.equals(first.token) ? reply : exchange(second, request, deadline);
+    }
+
+    /** The client's own timeout would not cover the body. */
+    private Reply exchange(Link link, HttpRequest.Builder request, long deadline) {
+        var pending = link.client.sendAsync(link.signed(request), BodyHandlers.ofString(StandardCharsets.UTF_8));
+        try {
+            Reply reply = reply(pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+            answered(link.client);
+            return reply;
+        } catch (TimeoutException e) {
+            timedOut(link.client);
+            throw Problems.timeout(limit, access);
+        } catch (ExecutionException e) {
+            throw failed(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Problems.of(e, access);
+        } finally {
+            pending.cancel(true);
+        }
+    }
+
+    /**
+     * Passes each event of a watch to {@code events}, until that returns false or the server ends the watch. This has no time limit.
+     *
+     * @return the server's refusal, if there is one
+     */
+    Optional<Reply> watch(String path, Predicate<Json> events) throws InterruptedException {
+        Link link = link(false);
+        Lines lines = new Lines(events);
+        var pending = link.client.sendAsync(
+                link.signed(request(path)),
+                head -> head.statusCode() == 200
+                        ? BodySubscribers.fromLineSubscriber(lines, any -> "", StandardCharsets.UTF_8, "\n")
+                        : BodySubscribers.ofString(StandardCharsets.UTF_8));
+        try {
+            CompletableFuture.anyOf(pending, lines.ended).get();
+            return lines.ended.isDone()
+                    ? Optional.empty()
+                    : Optional.of(reply(pending.get())).filter(reply -> !reply.isSuccess());
+        } catch (ExecutionException e) {
+            throw failed(e);
+        } finally {
+            lines.ended.complete(null);
+            pending.cancel(true);
+        }
+    }
+
+    /** A stream of the response would do, but on Java 17 its reader ignores interrupts. */
+    private static final class Lines implements Flow.Subscriber<String> {
+        private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+        private final Predicate<Json> events;
+
+        Lines(Predicate<Json> events) {
+            this.events = events;
+        }
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            var unused = ended.whenComplete((any, failure) -> subscription.cancel());
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(String line) {
+            if (!ended.isDone() && !events.test(Json.parse(line))) {
+                ended.complete(null);
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            ended.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            ended.complete(null);
+        }
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(access.server() + path))
+                .header("Accept", JSON)
+                .header("User-Agent", "highlander");
+    }
+
+    private static Reply reply(HttpResponse<String> response) {
+        long seconds = response.headers()
+                .firstValue("Retry-After")
+                .filter(value -> value.matches("\\d{1,6}"))
+                .map(Long::parseLong)
+                .orElse(0L);
+        return new Reply(response.statusCode(), Json.parse(response.body()), Duration.ofSeconds(seconds));
+    }
+
+    private record Link(HttpClient client, Optional<String> token) {
+        HttpRequest signed(HttpRequest.Builder request) {
+            token.ifPresent(bearer -> request.setHeader("Authorization", "Bearer " + bearer));
+            return request.build();
+        }
+    }
+
+    private synchronized Link link(boolean mustRead) {
+        if (isClosed) {
+            throw Problems.of(new IllegalStateException("The client is closed"), access);
+        }
+        if (mustRead || client == null || System.nanoTime() - readAt >= 0) {
+            try {
+                readFiles();
+            } catch (IllegalArgumentException e) {
+                if (mustRead || client == null) { // otherwise, the last token serves until the server refuses it
+                    throw Problems.unreadable(e);
+                }
+            }
+        }
+        return new Link(Objects.requireNonNull(client), token);
+    }
+
+    private void readFiles() {
+        token = access.token();
+        Optional<String> present = access.authorities();
+        if (client == null || !present.equals(authorities)) {
+            HttpClient.Builder next =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY);
+            present.map(access::trusting).ifPresent(next::sslContext);
+            retire();
+            client = next.build();
+            authorities = present;
+        }
+        readAt = System.nanoTime() + READ_AGAIN_NANOS;
+    }
+
+    /** The cluster may have a new authority, so the next request reads the files again. */
+    private synchronized StoreException failed(ExecutionException wrapped) {
+        readAt = System.nanoTime();
+        return Problems.of(wrapped.getCause() == null ? wrapped : wrapped.getCause(), access);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized void answered(HttpClient used) {
+        hasConnections |= used == client;
+    }
+
+    /** The idle connections may lead to the same dead server. Each would cost a timeout, and three of those cost the lease. */
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized void timedOut(HttpClient used) {
+        if (used == client && hasConnections) {
+            retire();
+        }
+    }
+
+    /** Lets open requests end. Before Java 21, only the garbage collector can end a client's thread and its idle connections. */
+    private void retire() {
+        try {
+            if (client != null) {
+                HttpClient.class.getMethod("shutdown").invoke(client);
+            }
+        } catch (ReflectiveOperationException beforeJava21) {
+            // See above.
+        }
+        client = null;
+        hasConnections = false;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        retire();
+    }
+}

@@ -1,0 +1,105 @@
+package dev.highlander.kubernetes.internal;
+
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.Explanation;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.ServiceUrl;
+import dev.highlander.store.spi.Store;
+import dev.highlander.store.spi.StoreService;
+import dev.highlander.time.DurationText;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The Leases of one namespace of Kubernetes, as a lock service. */
+final class KubernetesService extends StoreService {
+    static final String SHARE = "share";
+
+    private static final String LEASE_NAME = "(?!highlander-(run|key|note|job)-)[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?";
+
+    private final Access access;
+    /** The names of other electors' Leases, by the normal form of their keys. */
+    private final Map<String, String> shared;
+
+    private KubernetesService(Namespace namespace, Access access, Map<String, String> shared) {
+        super(namespace);
+        this.access = access;
+        this.shared = shared;
+    }
+
+    static LockService of(LockSettings settings, ServiceUrl url, Map<String, String> environment, Path account) {
+        Map<String, String> shared = new HashMap<>();
+        for (String pair :
+                url.get(SHARE).map(all -> List.of(all.split(",", -1))).orElse(List.of())) {
+            int colon = pair.lastIndexOf(':');
+            String name = pair.substring(colon + 1).strip();
+            if (colon < 1 || !name.matches(LEASE_NAME)) {
+                throw url.invalid(
+                        SHARE, "KEY:LEASE with the name of the other elector's Lease, and a comma between two pairs");
+            }
+            String key = Key.parse(pair.substring(0, colon).strip()).normal().toString();
+            if (shared.containsValue(name) || shared.put(key, name) != null) {
+                throw url.invalid(SHARE, "each key and each Lease once");
+            }
+        }
+        return new KubernetesService(settings.namespace(), Access.of(url, environment, account), shared);
+    }
+
+    @Override
+    protected Store store(Duration limit) {
+        return new LeaseStore(access, limit);
+    }
+
+    @Override
+    protected Optional<String> sharedName(Key key) {
+        return Optional.ofNullable(shared.get(key.toString()));
+    }
+
+    @Override
+    public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
+        String heartbeat = DurationText.of(Duration.ofNanos(lease.heartbeat()));
+        String settle = Explanation.atMost(Duration.ofNanos(lease.settle()));
+        return new Explanation(guarantee(lease), stop) {
+            @Override
+            protected String server() {
+                return "the API server";
+            }
+
+            @Override
+            public List<String> costs() {
+                return List.of(
+                        "One watch, and one write every " + heartbeat
+                                + (shared.isEmpty()
+                                        ? ", however many keys the node holds."
+                                        : ", plus one for each shared Lease that it holds."),
+                        "The first start of a key waits " + settle + ", because a new Lease looks like a deleted one.");
+            }
+
+            @Override
+            public List<String> assumptions() {
+                List<String> all = new ArrayList<>(super.assumptions());
+                all.add("A restore of etcd keeps the API server unreachable for " + settle + ".");
+                all.add("Nobody puts back an old copy of a Lease while nodes run.");
+                all.add("All nodes have the same lease, if somebody deletes Leases.");
+                if (!shared.isEmpty()) {
+                    all.add("Nobody deletes a shared Lease, and the other elector's lease duration is at least "
+                            + settle + ".");
+                }
+                return all;
+            }
+        };
+    }
+
+    @Override
+    public String toString() {
+        return access.toString();
+    }
+}

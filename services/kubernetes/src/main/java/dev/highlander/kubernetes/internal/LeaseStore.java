@@ -1,0 +1,164 @@
+package dev.highlander.kubernetes.internal;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.store.spi.Content;
+import dev.highlander.store.spi.Item;
+import dev.highlander.store.spi.Store;
+import dev.highlander.store.spi.StoreException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Keeps each record in a Lease. */
+final class LeaseStore implements Store {
+    /** One silent watch is normal after a restore, and the next list cures it. */
+    private static final int MOST_SILENT_WATCHES = 2;
+
+    private final Access access;
+    private final ApiClient api;
+    private final String leases;
+    private final AtomicLong writes = new AtomicLong();
+    private final AtomicLong events = new AtomicLong();
+    private final AtomicInteger silentWatches = new AtomicInteger();
+    private volatile Optional<Problem> warning = Optional.empty();
+
+    LeaseStore(Access access, Duration limit) {
+        this.access = access;
+        this.api = new ApiClient(access, limit);
+        this.leases = "/apis/coordination.k8s.io/v1/namespaces/" + access.namespace() + "/leases";
+    }
+
+    @Override
+    public Optional<Item> create(String shelf, String name, Content content) {
+        long deadline = api.deadline();
+        Reply reply = api.send("POST", leases, ApiClient.JSON, Leases.creation(shelf, name, content), deadline);
+        if (reply.status() != 409 || !reply.isConflict()) {
+            return Optional.of(written(shelf, reply, "create"));
+        }
+        // No view shows a Lease without the label: one of another elector, or one that was edited.
+        Reply labelled =
+                api.send("PATCH", leases + "/" + name, ApiClient.MERGE_PATCH, Leases.labelling(shelf), deadline);
+        if (!labelled.isMissing(name) && !labelled.isConflict()) {
+            expect("Lease", labelled, "patch");
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Item> replace(String shelf, Item old, Content content) {
+        Object patch = Leases.replacement(shelf, old, content);
+        Reply reply = api.send("PATCH", leases + "/" + old.name(), ApiClient.JSON_PATCH, patch, api.deadline());
+        return reply.isConflict() || reply.isMissing(old.name())
+                ? Optional.empty()
+                : Optional.of(written(shelf, reply, "patch"));
+    }
+
+    private Item written(String shelf, Reply reply, String verb) {
+        Item item = Leases.item(expect("Lease", reply, verb));
+        if (shelf.equals(LOCKS)) {
+            writes.incrementAndGet();
+        }
+        return item;
+    }
+
+    @Override
+    public boolean delete(String shelf, Item old) {
+        Reply reply =
+                api.send("DELETE", leases + "/" + old.name(), ApiClient.JSON, Leases.deletion(old), api.deadline());
+        if (reply.isConflict() || reply.isMissing(old.name())) {
+            return false;
+        }
+        expect("Status|Lease", reply, "delete");
+        return true;
+    }
+
+    /** Lists, so that nodes do not need the right to get. */
+    @Override
+    public Optional<Item> read(String shelf, String name) {
+        return items(listing("?fieldSelector=" + encoded("metadata.name=" + name))).stream()
+                .findFirst();
+    }
+
+    @Override
+    public List<Item> list(String shelf) {
+        return items(listing(selecting(shelf)));
+    }
+
+    /** A list without {@code resourceVersion} has all writes that completed before it. With the version 0, it could be stale. */
+    private Json listing(String query) {
+        return expect("LeaseList", api.get(leases + query), "list");
+    }
+
+    private static List<Item> items(Json list) {
+        return list.at("items").elements().stream().map(Leases::item).toList();
+    }
+
+    /** A node works without a watch, because this method is then called again and again. So a refused watch is only a warning. */
+    @Override
+    public void follow(Viewer viewer) throws InterruptedException {
+        Json list = listing(selecting(LOCKS));
+        viewer.all(items(list));
+        String from = "&watch=true&resourceVersion=" + encoded(list.text("metadata", "resourceVersion"));
+        long writesBefore = writes.get();
+        long eventsBefore = events.get();
+        try {
+            api.watch(leases + selecting(LOCKS) + from, event -> show(event, viewer))
+                    .ifPresent(refusal -> warning =
+                            Optional.of(Problems.of(refusal, "watch", access).problem()));
+        } catch (StoreException broken) {
+            // The next list shows whether the server is gone, or only this connection.
+        } catch (InterruptedException replaced) {
+            boolean wasSilent = writes.get() > writesBefore && events.get() == eventsBefore;
+            if (wasSilent && silentWatches.incrementAndGet() > MOST_SILENT_WATCHES) {
+                warning = Optional.of(Problems.silentWatch(access));
+            }
+            throw replaced;
+        }
+    }
+
+    /** Returns false if the view has a gap from here on. The server reports an outdated version, 410, as an event of the type ERROR. */
+    private boolean show(Json event, Viewer viewer) {
+        Json lease = event.at("object");
+        switch (event.text("type")) {
+            case "ADDED", "MODIFIED" -> viewer.changed(List.of(Leases.item(lease)), List.of());
+            case "DELETED" -> viewer.changed(List.of(), List.of(lease.text("metadata", "name")));
+            default -> {
+                return false;
+            }
+        }
+        events.incrementAndGet();
+        silentWatches.set(0);
+        warning = Optional.empty();
+        return true;
+    }
+
+    /** Checks the kind, since the page of a proxy must not pass for an empty list. */
+    private Json expect(String kind, Reply reply, String verb) {
+        if (!reply.isSuccess() || !reply.body().text("kind").matches(kind)) {
+            throw Problems.of(reply, verb, access);
+        }
+        return reply.body();
+    }
+
+    private static String selecting(String shelf) {
+        return "?labelSelector=" + encoded(Leases.SHELF + "=" + shelf);
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public Optional<Problem> warning() {
+        return warning;
+    }
+
+    @Override
+    public void close() {
+        api.close();
+    }
+}

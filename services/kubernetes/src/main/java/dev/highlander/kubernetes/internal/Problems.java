@@ -1,0 +1,91 @@
+package dev.highlander.kubernetes.internal;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.store.spi.StoreException;
+import dev.highlander.time.DurationText;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+
+/** Explains failed requests, each with its remedy. The guide lists the codes. */
+final class Problems {
+    private static final String TRIES_AGAIN =
+            "Highlander tries again. If this lasts, check the API server and the network policies of this pod.";
+
+    private Problems() {}
+
+    /** {@code verb} is the right that the request needs. */
+    static StoreException of(Reply reply, String verb, Access access) {
+        String answer = "The API server at " + access.server() + " answers " + reply + ".";
+        if (reply.lacksNamespace()) {
+            return refusal(
+                    "NO_NAMESPACE",
+                    "The namespace " + access.namespace() + " of Kubernetes does not exist, or is being deleted.",
+                    "Create it, or correct the setting " + Access.NAMESPACE + ".");
+        }
+        if (reply.status() == 401) {
+            return refusal(
+                    "UNAUTHORIZED",
+                    answer,
+                    access.tokenFile()
+                            .map(file -> "Put a valid token into " + file
+                                    + ", or restart the pod if its service account was deleted.")
+                            .orElse("Give the setting " + Access.TOKEN_FILE
+                                    + ", or log in again if this is kubectl proxy."));
+        }
+        if (reply.status() == 403 && reply.body().text("message").contains(" cannot " + verb + " ")) {
+            return refusal(
+                    "FORBIDDEN",
+                    answer,
+                    "Grant the right to " + verb + " leases in the namespace " + access.namespace()
+                            + ", and check that it exists. \"highlander schema --database kubernetes\" prints the Role.");
+        }
+        if (reply.status() == 429) {
+            String remedy =
+                    "Apply the FlowSchema of \"highlander schema --database kubernetes --flow-schema\", or use a longer lease.";
+            return StoreException.busy(new Problem("THROTTLED", answer, remedy), reply.retryAfter());
+        }
+        if (reply.status() >= 500) {
+            return StoreException.outage(new Problem("UNREACHABLE", answer, TRIES_AGAIN), null);
+        }
+        return reply.body().text("kind").equals("Status")
+                ? refusal("REJECTED", answer, "Check the cluster's quotas and admission policies for Leases.")
+                : refusal(
+                        "NOT_KUBERNETES",
+                        "The server at " + access.server() + " answers " + reply + ", but not as Kubernetes does.",
+                        "Correct the address in the URL, or the proxy before the API server.");
+    }
+
+    static StoreException timeout(Duration limit, Access access) {
+        String what = "The API server at " + access.server() + " did not answer within " + DurationText.of(limit) + ".";
+        return StoreException.outage(new Problem("UNREACHABLE", what, TRIES_AGAIN), null);
+    }
+
+    static StoreException of(Throwable failure, Access access) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                String what = "The certificate of " + access.server() + " is not trusted: " + cause.getMessage() + ".";
+                String remedy = "Give the setting " + Access.CA_FILE
+                        + " the cluster's authority, and use an address that the certificate names.";
+                return StoreException.refusal(new Problem("UNTRUSTED", what, remedy), failure);
+            }
+        }
+        String what = "The API server at " + access.server() + " is unreachable: " + failure + ".";
+        return StoreException.outage(new Problem("UNREACHABLE", what, TRIES_AGAIN), failure);
+    }
+
+    static StoreException unreadable(IllegalArgumentException why) {
+        return refusal("CREDENTIALS", String.valueOf(why.getMessage()), "Highlander reads the file again by itself.");
+    }
+
+    static Problem silentWatch(Access access) {
+        return new Problem(
+                "SILENT_WATCH",
+                "Watches of " + access.server()
+                        + " report no changes, so this node lists all Leases after each heartbeat.",
+                "Switch off buffering in the proxy before the API server, or check the server's load.");
+    }
+
+    private static StoreException refusal(String code, String what, String remedy) {
+        return StoreException.refusal(new Problem(code, what, remedy), null);
+    }
+}
