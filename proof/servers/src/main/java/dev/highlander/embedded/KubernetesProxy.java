@@ -115,7 +115,9 @@ public final class KubernetesProxy implements AutoCloseable {
         HttpRequest.Builder forward = HttpRequest.newBuilder(URI.create(target + paths.apply(request.path())))
                 .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()));
         for (String header : List.of("Authorization", "Content-Type", "Accept")) {
-            exchange.getRequestHeaders().getOrDefault(header, List.of()).forEach(value -> forward.header(header, value));
+            exchange.getRequestHeaders()
+                    .getOrDefault(header, List.of())
+                    .forEach(value -> forward.header(header, value));
         }
         HttpResponse<InputStream> response = client.send(forward.build(), HttpResponse.BodyHandlers.ofInputStream());
         try (InputStream from = response.body()) {

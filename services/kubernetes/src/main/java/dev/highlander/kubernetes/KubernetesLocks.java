@@ -29,7 +29,8 @@ public final class KubernetesLocks {
     public static Locks connect(LockSettings settings) {
         KubernetesProvider provider = new KubernetesProvider();
         if (!provider.accepts(settings.url())) {
-            throw new IllegalArgumentException("The URL does not begin with \"kubernetes:\". Pass other URLs to Highlander.connect.");
+            throw new IllegalArgumentException(
+                    "The URL does not begin with \"kubernetes:\". Pass other URLs to Highlander.connect.");
         }
         return LockServices.of(Context.PLAIN).configure(provider, settings).open(settings);
     }

@@ -74,8 +74,8 @@ public final class KubernetesSchema {
 
     private static String checked(String name, String kind) {
         if (!name.matches("[a-z0-9]([-.a-z0-9]*[a-z0-9])?")) {
-            throw new IllegalArgumentException("\"" + name.replaceAll("\\p{Cntrl}", "?") + "\" is not the name of a " + kind
-                    + " in Kubernetes. Write lower-case letters, digits and dashes.");
+            throw new IllegalArgumentException("\"" + name.replaceAll("\\p{Cntrl}", "?") + "\" is not the name of a "
+                    + kind + " in Kubernetes. Write lower-case letters, digits and dashes.");
         }
         return name;
     }

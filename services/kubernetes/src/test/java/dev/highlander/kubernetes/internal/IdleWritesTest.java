@@ -1,0 +1,57 @@
+package dev.highlander.kubernetes.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.Highlander;
+import dev.highlander.embedded.KubernetesProxy;
+import dev.highlander.embedded.KubernetesProxy.Request;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** An idle node writes only its heartbeats, and at most one a second. */
+class IdleWritesTest extends Scene {
+    @Test
+    void with_one_key() throws InterruptedException {
+        assertIdleWith(1);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "It runs with -Pdrills.")
+    void with_a_thousand_keys() throws InterruptedException {
+        assertIdleWith(1000);
+    }
+
+    private void assertIdleWith(int keys) throws InterruptedException {
+        KubernetesProxy proxy = proxy();
+        Highlander node = connect("a", proxy.url(server.newTenant()));
+        AtomicInteger children = new AtomicInteger();
+        for (int i = 0; i < keys; i++) {
+            var unused = node.run("key-" + i, term -> {
+                children.incrementAndGet();
+                try {
+                    new CountDownLatch(1).await();
+                } finally {
+                    children.decrementAndGet();
+                }
+            });
+        }
+        await().atMost(PATIENCE.multipliedBy(4)).until(() -> children.get() == keys);
+        awaitChecks(node, 3);
+
+        long from = System.nanoTime();
+        awaitChecks(node, 6);
+        List<Request> writes = proxy.requests().stream()
+                .filter(request -> request.isWrite() && request.at() > from)
+                .toList();
+        double seconds = (System.nanoTime() - from) / 1e9;
+
+        System.out.printf("%d keys: %d writes in %.1f s%n", keys, writes.size(), seconds);
+        assertThat(writes)
+                .allMatch(write -> write.path().contains("/highlander-run-"))
+                .hasSizeLessThanOrEqualTo((int) seconds);
+        assertThat(children).hasValue(keys);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.highlander.kubernetes.internal;
+
+import dev.highlander.embedded.KubernetesProxy;
+import dev.highlander.embedded.KubernetesServer;
+import dev.highlander.embedded.KubernetesServer.Answer;
+import dev.highlander.embedded.KubernetesServer.Tenant;
+import dev.highlander.kubernetes.KubernetesLocks;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.testkit.LocksContract;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
+class KubernetesContractTest extends LocksContract {
+    private final KubernetesServer server = Scene.server();
+    private final Tenant tenant = server.newTenant();
+    private Optional<KubernetesProxy> proxy = Optional.empty();
+
+    @Override
+    protected Locks open(String node, Namespace namespace) {
+        String url = proxy.map(between -> between.url(tenant)).orElse(tenant.url());
+        return KubernetesLocks.connect(
+                LockSettings.of(url).namespace(namespace).node(Node.named(node)).lease(Scene.LEASE));
+    }
+
+    @Override
+    protected Duration patience() {
+        return Scene.PATIENCE;
+    }
+
+    @Override
+    protected int turns() {
+        return 10;
+    }
+
+    /** A load balancer answers in this way while it has no server. */
+    @Override
+    protected Optional<Outage> outage() {
+        KubernetesProxy between = new KubernetesProxy(server);
+        proxy = Optional.of(between);
+        return Optional.of(new Outage() {
+            @Override
+            public void begin() {
+                between.answer(request -> Optional.of(new Answer(503, "no healthy upstream")));
+            }
+
+            @Override
+            public void end() {
+                between.answer(request -> Optional.empty());
+            }
+        });
+    }
+
+    @AfterEach
+    void closeProxy() {
+        closeAll();
+        proxy.ifPresent(KubernetesProxy::close);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.highlander.kubernetes.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.embedded.KubernetesServer.Tenant;
+import dev.highlander.store.spi.Content;
+import dev.highlander.store.spi.Item;
+import dev.highlander.store.spi.Store;
+import dev.highlander.store.spi.StoreException;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The duties of a store, on the real server. */
+class LeaseStoreTest extends Scene {
+    private static final String SHELF = "shelf";
+
+    private final Tenant tenant = server.newTenant();
+    private final Store store = closing(new LeaseStore(
+            new Access(
+                    server.address(),
+                    tenant.namespace(),
+                    Optional.of(tenant.tokenFile()),
+                    Optional.of(server.caFile())),
+            PATIENCE));
+    private final Item first = store.create(SHELF, "record", content(1)).orElseThrow();
+
+    private static Content content(long written) {
+        return new Content("holder", 5, written, 3, Map.of("text", "\"quoted\" \\ ä 😀\n\u2028<&>"));
+    }
+
+    @Test
+    void a_record_is_read_as_it_was_written() {
+        assertThat(first.content()).isEqualTo(content(1));
+        assertThat(store.read(SHELF, "record")).contains(first);
+        assertThat(store.list(SHELF)).containsExactly(first);
+        assertThat(store.list("other")).isEmpty();
+        assertThat(store.read(SHELF, "other")).isEmpty();
+    }
+
+    @Test
+    void a_taken_name_and_an_old_version_change_nothing() {
+        Item second = store.replace(SHELF, first, content(2)).orElseThrow();
+
+        assertThat(store.create(SHELF, "record", content(3))).isEmpty();
+        assertThat(store.replace(SHELF, first, content(3))).isEmpty();
+        assertThat(store.delete(SHELF, first)).isFalse();
+        assertThat(store.list(SHELF)).containsExactly(second);
+    }
+
+    @Test
+    void a_replacement_never_creates() {
+        assertThat(store.delete(SHELF, first)).isTrue();
+
+        assertThat(store.replace(SHELF, first, content(2))).isEmpty();
+        assertThat(store.delete(SHELF, first)).isFalse();
+        assertThat(store.list(SHELF)).isEmpty();
+    }
+
+    /** A restore of etcd lets the server use a resourceVersion again. */
+    @Test
+    void the_present_resource_version_with_another_spec_or_birth_is_a_conflict() {
+        String otherSpec = first.version().replace("00.000001Z", "00.000009Z");
+        assertThat(otherSpec).isNotEqualTo(first.version());
+
+        assertThat(store.replace(SHELF, new Item("record", first.birth(), otherSpec, content(9)), content(2)))
+                .isEmpty();
+        assertThat(store.replace(SHELF, new Item("record", "other", first.version(), content(1)), content(2)))
+                .isEmpty();
+    }
+
+    @Test
+    void a_replacement_keeps_the_fields_of_others_and_restores_the_label() {
+        administer("PATCH", tenant.leases() + "/record", """
+                {"metadata":{"labels":{"team":"mail","highlander.dev/shelf":null},"annotations":{"note":"keep"}},"spec":{"leaseTransitions":4}}
+                """);
+        Content bare = new Content("", 1, 2, 1, Map.of());
+
+        Item replaced = store.replace(SHELF, store.read(SHELF, "record").orElseThrow(), bare)
+                .orElseThrow();
+
+        assertThat(replaced.content()).isEqualTo(bare);
+        assertThat(store.list(SHELF)).containsExactly(replaced);
+        assertThat(leases(tenant, "record").get(0).toString())
+                .contains("\"team\":\"mail\"", "\"note\":\"keep\"", "\"leaseTransitions\":4");
+    }
+
+    @Test
+    void an_invalid_value_is_not_taken_for_a_conflict() {
+        assertThatThrownBy(() -> store.replace(SHELF, first, new Content("", 1, 2, -1, Map.of())))
+                .isInstanceOf(StoreException.class)
+                .hasMessageContaining("leaseDurationSeconds");
+    }
+}

@@ -1,0 +1,86 @@
+package dev.highlander.kubernetes.internal;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A server stalls in the middle of a body. The JDK's client would wait for ever, and keep the connection. */
+class StalledReplyTest {
+    private static final int PATIENCE_MILLIS = 60_000;
+
+    private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    private final ApiClient api = new ApiClient(
+            new Access("http://127.0.0.1:" + server.getLocalPort(), "shop", Optional.empty(), Optional.empty()),
+            Duration.ofSeconds(5));
+
+    StalledReplyTest() throws IOException {}
+
+    @AfterEach
+    void close() throws IOException {
+        api.close();
+        server.close();
+    }
+
+    private static FutureTask<?> begin(Callable<?> work) {
+        FutureTask<?> task = new FutureTask<>(work);
+        new Thread(task).start();
+        return task;
+    }
+
+    private Socket stall() throws IOException {
+        server.setSoTimeout(PATIENCE_MILLIS);
+        Socket socket = server.accept();
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        assertThat(socket.getInputStream().read()).isEqualTo('G');
+        socket.getOutputStream()
+                .write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n{}\n\r\n".getBytes(US_ASCII));
+        return socket;
+    }
+
+    private static void awaitEndOf(Socket socket) throws IOException {
+        assertThat(socket.getInputStream().readAllBytes()).isNotEmpty();
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_request_times_out_and_closes_its_connection() throws IOException {
+        FutureTask<?> request = begin(() -> api.get("/"));
+
+        try (Socket socket = stall()) {
+            awaitEndOf(socket);
+        }
+
+        assertThat(request)
+                .failsWithin(Duration.ofMillis(PATIENCE_MILLIS))
+                .withThrowableThat()
+                .withMessageContaining("did not answer within 5 s");
+    }
+
+    @Test
+    void an_interrupt_ends_a_watch_and_its_connection() throws Exception {
+        CountDownLatch event = new CountDownLatch(1);
+        FutureTask<?> watch = begin(() -> api.watch("/", any -> {
+            event.countDown();
+            return true;
+        }));
+
+        try (Socket socket = stall()) {
+            assertThat(event.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            watch.cancel(true);
+            awaitEndOf(socket);
+        }
+    }
+}
