@@ -119,6 +119,7 @@ public final class Highlander implements AutoCloseable {
      * <ul>
      *   <li>{@code postgres://user@host/database} or {@code jdbc:postgresql://host/database}: advisory locks, with highlander-postgres
      *   <li>any other JDBC URL, such as {@code jdbc:mysql://host/database}: tables, with highlander-jdbc
+     *   <li>{@code kubernetes:}: Leases in the namespace of this pod, with highlander-kubernetes
      *   <li>{@code cluster://name?peers=host:7800}: a peer cluster, with highlander-cluster
      *   <li>{@code file:///directory}: lock files of this machine
      * </ul>

@@ -5,6 +5,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
 import dev.highlander.jdbc.JdbcSchema;
+import dev.highlander.kubernetes.KubernetesSchema;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.PostgresLedger;
@@ -19,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "schema",
         customSynopsis = "highlander schema [--database NAME] [--namespace NAME] [--schema SCHEMA] [--lease TIME]"
-                + " [--grant-to ROLE[,ROLE]] [--job-records]%n",
-        header = "Prints the statements that make the tables of highlander.",
+                + " [--grant-to ROLE[,ROLE]] [--job-records] [--flow-schema NAMESPACE]%n",
+        header = "Prints the statements that make the tables of highlander, or its Role in Kubernetes.",
         description = {
             "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
                     + " does not connect.",
@@ -28,7 +29,10 @@ import picocli.CommandLine.Option;
             "Without --database these are the statements for the ledger of a namespace on Postgres, and"
                     + " for the tables beside it. You can execute them again, even while nodes run: they keep"
                     + " existing data, and only raise the longest lease. With --database the statements create the"
-                    + " tables in which --jdbc keeps keys. Execute those once.%n",
+                    + " tables in which --jdbc keeps keys. Execute those once.",
+            "",
+            "With --database kubernetes the output is a Role and its RoleBindings, for kubectl apply in the"
+                    + " namespace of the pods.%n",
         },
         exitCodeList = {
             "0:the statements are on standard output",
@@ -39,6 +43,7 @@ import picocli.CommandLine.Option;
             "  highlander schema | psql app",
             "  highlander schema --namespace billing --schema ops --lease 30s --grant-to app",
             "  highlander schema --database mysql >V7__highlander.sql",
+            "  highlander schema --database kubernetes --grant-to app | kubectl apply -f -",
         })
 final class SchemaCommand implements Callable<Integer>, Settings.Aware {
     private final PrintStream out;
@@ -70,7 +75,8 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             paramLabel = "ROLE",
             order = 4,
             split = ",",
-            description = "The roles of nodes that do not own the tables. Each gets only what it needs.")
+            description = "The roles of nodes that do not own the tables. Each gets only what it needs. In Kubernetes,"
+                    + " the service accounts of the pods. Default there: default.")
     private List<String> roles = List.of();
 
     @Option(
@@ -85,8 +91,17 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             paramLabel = "NAME",
             order = 5,
             description =
-                    "Print the tables of --jdbc for this database: mysql, mariadb, postgres or h2, or the untested sqlserver or oracle.")
+                    "Print the tables of --jdbc for this database: mysql, mariadb, postgres or h2, or the untested"
+                            + " sqlserver or oracle. With kubernetes, print the Role for Leases.")
     private @Nullable String database;
+
+    @Option(
+            names = "--flow-schema",
+            paramLabel = "NAMESPACE",
+            order = 6,
+            description = "With --database kubernetes: print only a FlowSchema, which protects the Leases in this"
+                    + " namespace of Kubernetes from throttling.")
+    private @Nullable String flowSchema;
 
     @Option(
             names = "--config",
@@ -108,6 +123,11 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
 
     @Override
     public Integer call() {
+        if ("kubernetes".equalsIgnoreCase(database)) {
+            out.print(kubernetes());
+            return ExitStatus.OK;
+        }
+        refuse("without --database kubernetes", "flow-schema");
         if (database != null) {
             out.print(tables(database));
             return ExitStatus.OK;
@@ -124,6 +144,28 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
                 : PostgresLedger.tables(namespace, schema, lease == null ? Lease.DEFAULT : lease, roles);
         statements.forEach(each -> out.println(each + ";"));
         return ExitStatus.OK;
+    }
+
+    private String kubernetes() {
+        refuse("with --database kubernetes", "namespace", "schema", "lease", "job-records");
+        try {
+            if (flowSchema == null) {
+                return KubernetesSchema.role(roles.isEmpty() ? List.of("default") : roles);
+            }
+            refuse("with --flow-schema, which covers all service accounts of the namespace", "grant-to");
+            return KubernetesSchema.flowSchema(flowSchema);
+        } catch (IllegalArgumentException e) {
+            throw FailedException.usage(e);
+        }
+    }
+
+    /** A file of options may have these for other commands. */
+    private void refuse(String when, String... options) {
+        for (String option : options) {
+            if (settings.origin(option) == Origin.COMMAND_LINE) {
+                throw FailedException.usage("--" + option + " has no meaning " + when + ". Leave it out.");
+            }
+        }
     }
 
     /** All namespaces share the same tables, because the id of a key includes its namespace. */

@@ -67,6 +67,7 @@ class SettingsTest {
             Map.entry("ledger", List.of("LedgerOption[kept=false, schema=Optional.empty]", "true", "ops")),
             Map.entry("schema", List.of("public", "a", "b")),
             Map.entry("grant-to", List.of("[]", "a", "b,c")),
+            Map.entry("flow-schema", List.of("null", "a", "b")),
             Map.entry("job", List.of("null", "a", "b")),
             Map.entry("succeeded-within", List.of("null", "1s", "2s")),
             Map.entry("limit", List.of("20", "1", "2")),

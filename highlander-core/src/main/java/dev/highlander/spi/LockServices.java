@@ -138,7 +138,9 @@ public final class LockServices {
     private String remedy(String scheme) {
         String module = scheme.matches("(jdbc:)?postg(res|resql|is)[:+].*")
                 ? "postgres"
-                : scheme.matches("jdbc:.*|tables:") ? "jdbc" : scheme.equals("cluster:") ? "cluster" : null;
+                : scheme.matches("jdbc:.*|tables:")
+                        ? "jdbc"
+                        : scheme.matches("cluster:|kubernetes:") ? scheme.replace(":", "") : null;
         if (scheme.equals("file:")
                 || context.classLoader().getResource("dev/highlander/" + module + "/package-info.class") != null) {
             return "Its classes are there, so " + MERGE;

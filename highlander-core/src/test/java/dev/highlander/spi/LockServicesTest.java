@@ -74,6 +74,7 @@ public class LockServicesTest {
                         "jdbc:postgresql://db?password=s3cret", "dev.highlander:highlander-postgres",
                         "jdbc:mysql://app:s3cret@db", "dev.highlander:highlander-jdbc",
                         "cluster://orders?secret=s3cret", "dev.highlander:highlander-cluster",
+                        "kubernetes:", "dev.highlander:highlander-kubernetes",
                         "\"postgres://app:s3cret@db\"", "is in quotes",
                         "postgress://app:s3cret@db", "Add the jar of that lock service",
                         "/s3cret", "has no scheme",

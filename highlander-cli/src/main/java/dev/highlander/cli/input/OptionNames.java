@@ -21,6 +21,7 @@ public final class OptionNames {
             "directory",
             "dns",
             "drivers",
+            "flow-schema",
             "force",
             "grace",
             "grant-to",

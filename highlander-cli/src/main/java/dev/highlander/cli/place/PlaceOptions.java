@@ -32,7 +32,7 @@ public final class PlaceOptions implements Settings.Aware {
             paramLabel = "URL",
             order = 9,
             description = "Keep keys in this lock service: postgres://user@host/database, jdbc:mysql://host/database,"
-                    + " cluster://NAME?peers=HOST:PORT, file:///DIR, or the URL of a lock service in the folder of"
+                    + " kubernetes:, cluster://NAME?peers=HOST:PORT, file:///DIR, or the URL of a lock service in the folder of"
                     + " --drivers. Without --locks or a short form of it, DATABASE_URL names a Postgres.")
     private @Nullable String locks;
 

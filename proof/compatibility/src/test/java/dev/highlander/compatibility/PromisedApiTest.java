@@ -3,6 +3,7 @@ package dev.highlander.compatibility;
 import dev.highlander.Highlander;
 import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.kubernetes.KubernetesLocks;
 import dev.highlander.micrometer.HighlanderMetrics;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.spring.ClusterSingleton;
@@ -23,6 +24,7 @@ class PromisedApiTest {
                         PostgresLocks.class,
                         JdbcLocks.class,
                         ClusterLocks.class,
+                        KubernetesLocks.class,
                         HighlanderMetrics.class,
                         FakeLocks.class,
                         ClusterSingleton.class,

@@ -53,7 +53,9 @@ public record HighlanderProperties(
         /** Lock files, for instances on one machine. */
         LOCAL,
         /** Tables of the application's database, whatever kind it is. */
-        JDBC
+        JDBC,
+        /** Leases in the namespace of this pod. */
+        KUBERNETES
     }
 
     /**

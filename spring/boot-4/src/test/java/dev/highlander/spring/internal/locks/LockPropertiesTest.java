@@ -19,6 +19,13 @@ class LockPropertiesTest {
                 .contains("cluster:");
     }
 
+    /** The command line has the variable HIGHLANDER_LOCKS with the colon. */
+    @Test
+    void kubernetes_may_have_the_colon_of_its_url() {
+        assertThat(of(null, "locks=kubernetes").url()).contains("kubernetes:");
+        assertThat(of(null, "locks=kubernetes:").url()).contains("kubernetes:");
+    }
+
     @Test
     void databases_are_chosen_elsewhere() {
         assertThat(of(null).url()).isEmpty();

@@ -25,6 +25,7 @@ class ForgottenLoggerTest {
                 "highlander-micrometer",
                 "services/cluster",
                 "services/jdbc",
+                "services/kubernetes",
                 "services/postgres",
                 "spring/boot")) {
             try (Stream<Path> sources = Files.walk(Path.of("../..", module, "src/main/java"))) {

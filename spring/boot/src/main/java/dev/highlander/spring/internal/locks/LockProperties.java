@@ -56,7 +56,7 @@ final class LockProperties {
     Optional<String> url() {
         if (url == null) {
             return Optional.ofNullable(properties.locks())
-                    .filter(kind -> kind == LockService.CLUSTER || kind == LockService.LOCAL)
+                    .filter(kind -> kind != LockService.POSTGRES && kind != LockService.JDBC)
                     .map(kind -> providerOf(kind) + ":");
         }
         if (url.isEmpty()) {
@@ -85,6 +85,7 @@ final class LockProperties {
             case "cluster" -> "highlander.cluster.* or highlander.lease";
             case "file" -> "highlander.local.directory";
             case "jdbc" -> "highlander.jdbc.schema or highlander.lease";
+            case "kubernetes" -> url == null ? "highlander.url" : "highlander.lease";
             default -> "highlander.lease";
         };
         return url == null ? own : "highlander.url, or " + own;
