@@ -69,7 +69,7 @@ public final class ServiceUrl {
         String name = equals < 0 ? parameter : parameter.substring(0, equals);
         if (!provider.settings().contains(name)) {
             // If a password contains an ampersand, this name is the rest of the password.
-            boolean mayBeSecret = inUrl.contains("secret") || inUrl.contains("password");
+            boolean mayBeSecret = inUrl.stream().anyMatch(each -> each.equals("secret") || each.endsWith("password"));
             throw new IllegalArgumentException(
                     mayBeSecret
                             ? "The URL has an unknown parameter after its secret. Write an & in a secret as %26."

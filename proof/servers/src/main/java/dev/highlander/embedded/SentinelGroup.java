@@ -1,0 +1,175 @@
+package dev.highlander.embedded;
+
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Three {@linkplain RedisServer servers} and three Sentinels, which give up a primary after 3 s. Each server announces the port of a
+ * proxy, so that it can be cut off.
+ */
+public final class SentinelGroup implements AutoCloseable {
+    /** The name by which the Sentinels know the primary. */
+    public static final String MASTER = "main";
+
+    private static final int SIZE = 3;
+
+    private final List<RedisServer> servers = new ArrayList<>();
+    private final List<RedisServer> sentinels = new ArrayList<>();
+    private final Map<Integer, RedisWire> wires = new HashMap<>();
+    private final Map<Integer, Integer> announced = new HashMap<>();
+
+    private SentinelGroup() {}
+
+    /** Starts a group with proxies of its own, and returns when it could fail over. */
+    public static SentinelGroup start() {
+        return start(null);
+    }
+
+    /** Starts a group with the caller's proxies. {@code proxy} is called once for each server, with its real port. */
+    public static SentinelGroup start(@Nullable IntUnaryOperator proxy) {
+        SentinelGroup group = new SentinelGroup();
+        try {
+            group.startServers(
+                    proxy != null
+                            ? proxy
+                            : port -> group.wires
+                                    .computeIfAbsent(port, RedisWire::new)
+                                    .port());
+            group.startSentinels();
+            return group;
+        } catch (RuntimeException e) {
+            group.close();
+            throw e;
+        }
+    }
+
+    private void startServers(IntUnaryOperator proxy) {
+        for (int i = 0; i < SIZE; i++) {
+            int port = Ports.take();
+            announced.put(port, proxy.applyAsInt(port));
+            List<String> settings = List.of(
+                    "bind-source-addr " + RedisWire.PEERS,
+                    "protected-mode no",
+                    "replica-announce-ip 127.0.0.1",
+                    "replica-announce-port " + announced.get(port),
+                    i == 0 ? "" : "replicaof 127.0.0.1 " + announcedPort(servers.get(0)));
+            servers.add(new RedisServer(port, false, settings));
+        }
+        awaitReplicas(servers.get(0));
+    }
+
+    private void startSentinels() {
+        List<String> settings = List.of(
+                "bind-source-addr " + RedisWire.PEERS,
+                "protected-mode no",
+                "sentinel announce-ip 127.0.0.1",
+                "sentinel monitor " + MASTER + " 127.0.0.1 " + announcedPort(servers.get(0)) + " 2",
+                "sentinel down-after-milliseconds " + MASTER + " 3000",
+                "sentinel failover-timeout " + MASTER + " 6000");
+        for (int i = 0; i < SIZE; i++) {
+            sentinels.add(new RedisServer(Ports.take(), true, settings));
+        }
+        for (RedisServer sentinel : sentinels) {
+            sentinel.await("find the others", () -> sentinel.info("master0").endsWith("slaves=2,sentinels=3"));
+        }
+    }
+
+    private static void awaitReplicas(RedisServer primary) {
+        primary.await("have two replicas", () -> hasReplicas(primary));
+    }
+
+    private static boolean hasReplicas(RedisServer primary) {
+        return primary.info("slave0").contains("state=online")
+                && primary.info("slave1").contains("state=online");
+    }
+
+    public List<RedisServer> servers() {
+        return List.copyOf(servers);
+    }
+
+    public List<RedisServer> sentinels() {
+        return List.copyOf(sentinels);
+    }
+
+    /** The port that the Sentinels name for a server. */
+    public int announcedPort(RedisServer server) {
+        return Objects.requireNonNull(announced.get(server.port()));
+    }
+
+    public String url() {
+        return url(sentinels.stream().map(RedisServer::port).toList());
+    }
+
+    /** The URL by way of other ports of the Sentinels. */
+    public String url(List<Integer> ports) {
+        return ports.stream()
+                .map(port -> "127.0.0.1:" + port)
+                .collect(Collectors.joining(",", "redis-sentinel://", "?master=" + MASTER + "&servers=" + SIZE));
+    }
+
+    /** The server that most Sentinels name. */
+    public RedisServer primary() {
+        return named().orElseThrow(() -> new IllegalStateException("No two Sentinels name the same primary."));
+    }
+
+    private Optional<RedisServer> named() {
+        List<String> answers = sentinels.stream().map(SentinelGroup::answerOf).toList();
+        return servers.stream()
+                .filter(server -> answers.stream()
+                                .filter(answer -> answer.endsWith("\n" + announcedPort(server)))
+                                .count()
+                        > SIZE / 2)
+                .findFirst();
+    }
+
+    private static String answerOf(RedisServer sentinel) {
+        try {
+            return sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER);
+        } catch (UncheckedIOException down) {
+            return "";
+        }
+    }
+
+    /** Waits until the Sentinels name another primary than {@code old}, and returns it. */
+    public RedisServer awaitFailover(RedisServer old) {
+        sentinels
+                .get(0)
+                .await(
+                        "fail over",
+                        () -> named().filter(now -> !now.equals(old)).isPresent());
+        return primary();
+    }
+
+    /** Waits until both other servers follow the primary. */
+    public void awaitWhole() {
+        sentinels
+                .get(0)
+                .await(
+                        "see the group whole",
+                        () -> named().filter(SentinelGroup::hasReplicas).isPresent());
+    }
+
+    /** Cuts a primary off from its replicas and the Sentinels. Clients still reach it. Needs the group's own proxies. */
+    public void cutOff(RedisServer primary) {
+        Objects.requireNonNull(wires.get(primary.port())).silence(true);
+    }
+
+    public void heal() {
+        wires.values().forEach(RedisWire::heal);
+    }
+
+    @Override
+    public void close() {
+        sentinels.forEach(RedisServer::close);
+        servers.forEach(RedisServer::close);
+        wires.values().forEach(RedisWire::close);
+    }
+}

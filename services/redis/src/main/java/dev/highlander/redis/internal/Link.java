@@ -1,0 +1,96 @@
+package dev.highlander.redis.internal;
+
+import dev.highlander.redis.internal.RedisUrl.Address;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/**
+ * One connection, which is never opened again: {@code WAIT} on a new one would prove nothing. Jedis connects again by itself before a
+ * command, so it only ever gets the same socket.
+ *
+ * <p>Calls have no time limit. Another thread ends them by {@link #close}, which never blocks.
+ */
+final class Link implements AutoCloseable {
+    final Address address;
+    final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    private final Socket plain = new Socket();
+    private Socket socket = plain;
+    private final Connection jedis = new Connection(() -> socket);
+
+    Link(Address address) {
+        this.address = address;
+    }
+
+    void connect(Optional<SSLContext> tls, List<String> login) {
+        try {
+            plain.setTcpNoDelay(true);
+            plain.setKeepAlive(true);
+            plain.connect(new InetSocketAddress(address.host(), address.port()));
+            if (tls.isPresent()) {
+                SSLSocket secure = (SSLSocket)
+                        tls.get().getSocketFactory().createSocket(plain, address.host(), address.port(), true);
+                SSLParameters parameters = secure.getSSLParameters();
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+                secure.setSSLParameters(parameters);
+                secure.startHandshake();
+                socket = secure;
+            }
+        } catch (IOException e) {
+            throw new JedisConnectionException(e);
+        }
+        if (!login.isEmpty()) {
+            try {
+                call(Command.AUTH, login);
+            } catch (JedisDataException e) {
+                // A server that does not know the command quotes its arguments.
+                throw String.valueOf(e.getMessage()).startsWith("ERR unknown")
+                        ? new JedisDataException("WRONGPASS")
+                        : e;
+            }
+        }
+    }
+
+    /** Returns a {@code Long}, a {@code byte[]} or a {@code List}. A reply without a value is an empty list. */
+    Object call(Command command, List<String> arguments) {
+        jedis.sendCommand(command, arguments.toArray(String[]::new));
+        Object reply = jedis.getOne();
+        return reply == null ? List.of() : reply;
+    }
+
+    /** Waits for the next message of a subscription. */
+    void awaitMessage() {
+        jedis.getUnflushedObject();
+    }
+
+    static String text(Object reply) {
+        return new String((byte[]) reply, StandardCharsets.UTF_8);
+    }
+
+    static List<String> texts(Object reply) {
+        return ((List<?>) reply).stream().map(Link::text).toList();
+    }
+
+    /** Closes the plain socket, because closing TLS would write to it. */
+    @Override
+    public void close() {
+        closed.complete(null);
+        try {
+            plain.close();
+        } catch (IOException e) {
+            // It is closed all the same.
+        }
+    }
+}

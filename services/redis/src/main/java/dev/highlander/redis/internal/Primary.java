@@ -1,0 +1,238 @@
+package dev.highlander.redis.internal;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.redis.internal.RedisUrl.Address;
+import dev.highlander.store.spi.Store;
+import dev.highlander.store.spi.StoreException;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.exceptions.JedisNoScriptException;
+
+/**
+ * One node's requests to the primary. After a failover two servers may both accept writes, so these rules hold:
+ *
+ * <ol>
+ *   <li>Requests take turns on one connection, and any failure closes it.
+ *   <li>A majority of the servers must acknowledge each write before the next request is sent.
+ *   <li>A connection serves requests only after it has <em>proved</em> the server's generation by such a write.
+ * </ol>
+ *
+ * <p>So a view needs no write of its own. Each heartbeat of this node that it shows was sent before a write that a majority has
+ * acknowledged in that generation. A later generation has its majority only after that, and its keys must first stand still.
+ */
+final class Primary implements AutoCloseable {
+    private static final String PREFIX = "highlander:";
+
+    private final RedisUrl url;
+    private final Duration limit;
+    private final Time time;
+    private final RedisProblems problems;
+    private final Warnings warnings;
+    private final Agenda deadlines;
+    private final Set<Link> open = ConcurrentHashMap.newKeySet();
+    private final ReentrantLock turn = new ReentrantLock(true);
+    private volatile boolean isClosed;
+    private volatile @Nullable Link hints;
+
+    // Guarded by the turn.
+    private @Nullable Link current;
+    private String proved = "";
+    private int nextSentinel;
+
+    Primary(RedisUrl url, Duration limit, Time time) {
+        this.url = url;
+        this.limit = limit;
+        this.time = time;
+        this.problems = new RedisProblems(url);
+        this.warnings = new Warnings(url, time);
+        this.deadlines = time.agenda("highlander-redis-deadlines");
+    }
+
+    /** The deadline of a request that begins now. */
+    long deadline() {
+        return time.nanos() + limit.toNanos();
+    }
+
+    Reply ask(String shelf, String request, List<String> arguments) {
+        return ask(shelf, request, arguments, deadline());
+    }
+
+    Reply ask(String shelf, String request, List<String> arguments, long deadline) {
+        return inTurn(deadline, () -> {
+            Link link = connected(deadline);
+            return within(link, deadline, () -> {
+                Reply reply = run(link, shelf, request, arguments);
+                while (reply.is("unproved")) { // the request was not carried out
+                    awaitMajority(link, deadline);
+                    proved = reply.text(1);
+                    warnings.proved(reply);
+                    reply = run(link, shelf, request, arguments);
+                }
+                if (reply.is("written")) {
+                    awaitMajority(link, deadline);
+                }
+                return reply;
+            });
+        });
+    }
+
+    private Reply run(Link link, String shelf, String request, List<String> arguments) {
+        List<String> words = new ArrayList<>(List.of(Script.SHA1, "2", PREFIX + Store.LOCKS, PREFIX + shelf));
+        String random = UUID.randomUUID().toString().replace("-", "");
+        words.addAll(List.of(request, proved, Integer.toString(url.servers), random, channel()));
+        words.addAll(arguments);
+        Object answer;
+        try {
+            answer = link.call(Command.EVALSHA, words);
+        } catch (JedisNoScriptException neverRan) {
+            words.set(0, Script.TEXT);
+            answer = link.call(Command.EVAL, words);
+        }
+        Reply reply = new Reply((List<?>) answer);
+        problems.check(reply);
+        return reply;
+    }
+
+    /** Channels are shared by all databases of a server. */
+    private String channel() {
+        return PREFIX + url.database;
+    }
+
+    private void awaitMajority(Link link, long deadline) {
+        int needed = url.servers / 2;
+        if (needed > 0) {
+            // The server should give up first, so that it can say how many replicas it has. Zero would mean for ever.
+            long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - time.nanos()) * 3 / 4);
+            long replicas = (Long) link.call(Command.WAIT, List.of(Integer.toString(needed), Long.toString(millis)));
+            if (replicas < needed) {
+                throw problems.noMajority(replicas + 1);
+            }
+        }
+    }
+
+    /** Opens a second connection that hears of each write to the locks. It ends with the connection for requests. */
+    Link subscribe(long deadline) {
+        return inTurn(deadline, () -> {
+            Link requests = connected(deadline);
+            Link link = link(requests.address);
+            hints = link;
+            try {
+                within(link, deadline, () -> {
+                    link.connect(url.tls, url.login);
+                    return link.call(Command.SUBSCRIBE, List.of(channel()));
+                });
+            } catch (StoreException e) {
+                requests.close(); // its server may be gone, and the Sentinels may know another
+                throw e;
+            }
+            return link;
+        });
+    }
+
+    private Link connected(long deadline) {
+        if (current != null && !current.closed.isDone()) {
+            return current;
+        }
+        Link link = link(url.master.isEmpty() ? url.addresses.get(0) : askSentinels(url.master.get(), deadline));
+        current = link;
+        proved = "";
+        var unused = link.closed.thenRun(() -> Optional.ofNullable(hints).ifPresent(Link::close));
+        return within(link, deadline, () -> {
+            link.connect(url.tls, url.login);
+            if (url.database != 0) {
+                link.call(Command.SELECT, List.of(Integer.toString(url.database)));
+            }
+            return link;
+        });
+    }
+
+    /** Begins with another Sentinel each time, because one that is cut off goes on naming the old primary. */
+    private Address askSentinels(String master, long deadline) {
+        int count = url.addresses.size();
+        for (int left = count; ; left--) {
+            nextSentinel = (nextSentinel + 1) % count;
+            long share = time.nanos() + (deadline - time.nanos()) / (left + 1);
+            try (Link sentinel = link(url.addresses.get(nextSentinel))) {
+                return within(sentinel, share, () -> {
+                    sentinel.connect(url.tls, url.sentinelLogin);
+                    List<String> named =
+                            Link.texts(sentinel.call(Command.SENTINEL, List.of("get-master-addr-by-name", master)));
+                    if (named.isEmpty()) {
+                        throw problems.unknownMaster(sentinel.address);
+                    }
+                    return new Address(named.get(0), Integer.parseInt(named.get(1)));
+                });
+            } catch (StoreException e) {
+                if (left == 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Link link(Address address) {
+        Link link = new Link(address);
+        open.add(link);
+        var unused = link.closed.thenRun(() -> open.remove(link));
+        if (isClosed) {
+            link.close();
+        }
+        return link;
+    }
+
+    /** Closes the link at the deadline, and after any failure. A socket's own timeout covers neither writes nor a slow reply. */
+    private <T> T within(Link link, long deadline, Supplier<T> work) {
+        Agenda.Timer timer = deadlines.at(deadline, link::close);
+        try {
+            return work.get();
+        } catch (RuntimeException | Error e) {
+            link.close();
+            if (e instanceof JedisException failure) {
+                throw problems.of(failure, link.address, time.nanos() >= deadline);
+            }
+            throw e;
+        } finally {
+            timer.cancel();
+        }
+    }
+
+    private <T> T inTurn(long deadline, Supplier<T> work) {
+        try {
+            if (!turn.tryLock(deadline - time.nanos(), TimeUnit.NANOSECONDS)) {
+                throw problems.late();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw problems.late();
+        }
+        try {
+            return work.get();
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    Optional<Problem> warning() {
+        return warnings.present();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        open.forEach(Link::close);
+        deadlines.close();
+    }
+}

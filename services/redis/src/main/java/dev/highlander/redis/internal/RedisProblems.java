@@ -1,0 +1,137 @@
+package dev.highlander.redis.internal;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.redis.internal.RedisUrl.Address;
+import dev.highlander.store.spi.StoreException;
+import java.security.cert.CertificateException;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
+
+/** Turns the failures of requests into problems with a remedy. */
+final class RedisProblems {
+    private static final String TRIES_AGAIN = "Highlander keeps trying.";
+
+    private final RedisUrl url;
+
+    RedisProblems(RedisUrl url) {
+        this.url = url;
+    }
+
+    /** Throws if the script has refused the server. */
+    void check(Reply reply) {
+        switch (reply.text(0)) {
+            case "cluster" -> throw cluster();
+            case "replica" -> throw replica();
+            case "no-info" ->
+                throw refusal(
+                        "NO_INFO",
+                        url + " does not let scripts read INFO, so Highlander could not notice lost writes.",
+                        "Give the user the right +info, or use a server that has this command.");
+            case "more-servers" ->
+                throw refusal(
+                        "MORE_SERVERS",
+                        url + " has " + reply.text(1) + " servers with its replicas, but the setting servers is "
+                                + url.servers + ".",
+                        "Count the primary and all its replicas in that setting, on all nodes.");
+            default -> {}
+        }
+    }
+
+    StoreException of(JedisException failure, Address address, boolean isLate) {
+        boolean isSentinel = url.master.isPresent() && url.addresses.stream().anyMatch(each -> isSame(each, address));
+        String who = (isSentinel ? "The Sentinel at " : "Redis at ") + address;
+        if (failure instanceof JedisDataException) {
+            return answered(who, String.valueOf(failure.getMessage()), isSentinel);
+        }
+        Throwable reason = failure.getCause() == null ? failure : failure.getCause();
+        if (reason.getCause() instanceof CertificateException) {
+            return refusal(
+                    "CERTIFICATE",
+                    who + " has a certificate that is not trusted: " + reason.getMessage() + ".",
+                    "Give ca-file the certificate of its authority, and use a host name that the certificate has.");
+        }
+        return outage(
+                "UNREACHABLE",
+                who + (isLate ? " did not answer in time." : " is unreachable: " + reason + "."),
+                TRIES_AGAIN + " Check the address, and whether the server expects TLS.",
+                failure);
+    }
+
+    private static boolean isSame(Address one, Address other) {
+        return one.port() == other.port() && one.host().equals(other.host());
+    }
+
+    private StoreException answered(String who, String error, boolean isSentinel) {
+        String said = who + " answered \"" + error.replaceFirst("(?s)(, with args| script: ).*", "") + "\".";
+        if (error.matches("(?s)(WRONGPASS|NOAUTH|ERR AUTH|ERR Protocol error: unauthenticated).*")) {
+            return refusal(
+                    "LOGIN",
+                    who + " has refused the log-in.",
+                    isSentinel ? "Correct sentinel-user and sentinel-password." : "Correct the user and the password.");
+        }
+        if (error.matches("(?s)(NOPERM|ERR ACL|ERR The user executing).*")) {
+            return refusal(
+                    "NO_RIGHT",
+                    said,
+                    isSentinel
+                            ? "Give the user the right +sentinel|get-master-addr-by-name."
+                            : "Give the user these rights: " + RedisProvider.RIGHTS + ".");
+        }
+        if (error.matches("(?s)(MOVED|ASK|CLUSTERDOWN|CROSSSLOT|ERR SELECT is not allowed in cluster).*")) {
+            return cluster();
+        }
+        if (error.matches("(?s)(READONLY|MASTERDOWN|UNBLOCKED|ERR WAIT cannot).*")) {
+            return replica();
+        }
+        if (error.startsWith("OOM")) {
+            return refusal(
+                    "OUT_OF_MEMORY",
+                    who + " is out of memory, and refuses heartbeats.",
+                    "Free some memory there, or raise its maxmemory.");
+        }
+        return error.matches("(?s)(LOADING|BUSY|NOREPLICAS|ERR max number of clients).*")
+                ? outage("UNAVAILABLE", said, TRIES_AGAIN, null)
+                : refusal("REFUSED", said, "Check the URL and the server's log. Highlander needs Redis 7 or Valkey.");
+    }
+
+    private StoreException cluster() {
+        return refusal(
+                "REDIS_CLUSTER",
+                url + " is part of a Redis Cluster, which Highlander does not support.",
+                "Use a single server, or servers with Sentinels.");
+    }
+
+    private StoreException replica() {
+        return url.master.isPresent()
+                ? outage("REPLICA", url + " is a replica at the moment, as during a failover.", TRIES_AGAIN, null)
+                : refusal("REPLICA", url + " is a replica.", "Name the primary in the URL, or its Sentinels.");
+    }
+
+    StoreException noMajority(long servers) {
+        return outage(
+                "NO_MAJORITY",
+                "A write to " + url + " reached only " + servers + " of " + url.servers + " servers in time.",
+                TRIES_AGAIN + " Check the replicas, and the setting servers.",
+                null);
+    }
+
+    StoreException unknownMaster(Address sentinel) {
+        return refusal(
+                "UNKNOWN_MASTER",
+                "The Sentinel at " + sentinel + " knows no primary named \"" + url.master.orElse("") + "\".",
+                "Correct the setting master. SENTINEL MASTERS lists the names.");
+    }
+
+    StoreException late() {
+        return outage("UNREACHABLE", url + " did not answer in time.", TRIES_AGAIN, null);
+    }
+
+    private static StoreException refusal(String code, String what, String remedy) {
+        return StoreException.refusal(new Problem(code, what, remedy), null);
+    }
+
+    private static StoreException outage(String code, String what, String remedy, @Nullable Throwable cause) {
+        return StoreException.outage(new Problem(code, what, remedy), cause);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.highlander.redis.internal;
+
+import dev.highlander.lock.Bounds;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.Explanation;
+import dev.highlander.store.spi.Store;
+import dev.highlander.store.spi.StoreService;
+import java.time.Duration;
+import java.util.Optional;
+
+/** One namespace of Redis or Valkey. */
+final class RedisService extends StoreService {
+    private final RedisUrl url;
+
+    RedisService(Namespace namespace, RedisUrl url) {
+        super(namespace);
+        this.url = url;
+    }
+
+    @Override
+    protected Store store(Duration limit) {
+        return new RedisStore(url, limit, time());
+    }
+
+    /** A promoted replica looks like a single server, so only the user can know how many servers make a majority. */
+    @Override
+    public Guarantee guarantee(Lease lease) {
+        Guarantee full = super.guarantee(lease);
+        return url.servers > 0
+                ? full
+                : new Guarantee(
+                        false, false, full.lease(), new Bounds(full.bounds().takeover(), Optional.empty()));
+    }
+
+    @Override
+    public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
+        return new RedisExplanation(guarantee(lease), stop, url.servers);
+    }
+
+    @Override
+    public boolean urlHasSecret() {
+        return url.hasSecret;
+    }
+
+    @Override
+    public String toString() {
+        return url.toString();
+    }
+}

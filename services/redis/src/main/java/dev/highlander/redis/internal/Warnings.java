@@ -1,0 +1,74 @@
+package dev.highlander.redis.internal;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.time.Time;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The things that an operator should know about a server that works. A recent loss comes first. */
+final class Warnings {
+    /** A loss is reported for this long, so that monitoring sees it. */
+    private static final long LOSS_SECONDS = 300;
+
+    private final RedisUrl url;
+    private final Time time;
+    private String generation = "";
+    private Optional<Problem> loss = Optional.empty();
+    private long lossUntil;
+    private Optional<Problem> eviction = Optional.empty();
+
+    Warnings(RedisUrl url, Time time) {
+        this.url = url;
+        this.time = time;
+    }
+
+    /** Notes the answer that names a generation, its cause and age, and the server's policy and limit of memory. */
+    synchronized void proved(Reply reply) {
+        String cause = reply.text(2);
+        // An empty server is new, unless this node has seen locks there.
+        if (!reply.text(1).equals(generation) && !(generation.isEmpty() && cause.equals("empty"))) {
+            loss = Optional.of(cause.equals("replica") ? replicaAttached() : writesLost());
+            lossUntil = time.nanos() + TimeUnit.SECONDS.toNanos(LOSS_SECONDS - Long.parseLong(reply.text(3)));
+        }
+        generation = reply.text(1);
+        eviction = Optional.of(reply.text(4))
+                .filter(policy ->
+                        policy.startsWith("allkeys-") && !reply.text(5).equals("0"))
+                .map(policy -> new Problem(
+                        "EVICTION",
+                        url + " has maxmemory-policy " + policy
+                                + ", so it may evict Highlander's records. That stops all singletons, and loses pauses and records of jobs.",
+                        "Set the policy to noeviction or a volatile one, or use another server."));
+    }
+
+    private Problem writesLost() {
+        return new Problem(
+                "RECORDS_MAY_BE_OLD",
+                url + " has restarted, failed over or lost its keys, so all singletons start anew."
+                        + " Pauses, drains and records of jobs may be old or missing, and a recent tick may run again.",
+                "Check them with 'highlander status'. A single server keeps them with appendonly yes and appendfsync always.");
+    }
+
+    private Problem replicaAttached() {
+        return new Problem(
+                "REPLICA_ATTACHED",
+                "A replica has attached to " + url
+                        + ". All singletons start anew, because it might have served another primary.",
+                "If this repeats, find out why the replica loses its connection.");
+    }
+
+    synchronized Optional<Problem> present() {
+        return loss.filter(any -> time.nanos() < lossUntil).or(this::unstated).or(() -> eviction);
+    }
+
+    private Optional<Problem> unstated() {
+        return url.servers > 0
+                ? Optional.empty()
+                : Optional.of(
+                        new Problem(
+                                "SERVERS_NOT_STATED",
+                                "Two copies can run after a failover of " + url
+                                        + ", because its number of servers is not stated.",
+                                "Set servers=1 if it never has a replica, or else count the primary and its replicas, as in servers=3."));
+    }
+}

@@ -1,0 +1,153 @@
+-- Carries out one request of RedisStore. Nodes of different versions share these hashes, so their layout must not change.
+--
+-- Each shelf is a hash, with a field for each record. The hash of locks has further fields, whose names begin with a dot:
+--   .server, .replicas  the server's ids, and how often a replica had attached, when the generation began
+--   .generation         a random id, which is new whenever the server has forgotten the locks
+--   .cause, .began      why and when that was
+--   .changes, .0, .1 …  the number of changes, and a ring with the names of the latest records that changed
+--   .size               the number of fields, which reveals an HDEL or HSET by hand
+--   .proof              written only so that WAIT has something to wait for
+local locks, shelf = KEYS[1], KEYS[2]
+local request, proved, servers, random, channel = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4], ARGV[5]
+local RING = 1024
+
+local function info(section)
+  local text = redis.pcall('INFO', section)
+  return type(text) == 'string' and text or ''
+end
+
+local function field(text, name)
+  local _, last = string.find(text, '\n' .. name .. ':', 1, true)
+  return last and string.match(text, '^[^\r]*', last + 1)
+end
+
+local about, replication, stats = info('server'), info('replication'), info('stats')
+local runId, replId = field(about, 'run_id'), field(replication, 'master_replid')
+local full, partial = field(stats, 'sync_full'), field(stats, 'sync_partial_ok')
+if not (runId and replId and full and partial) then
+  return {'no-info'}
+elseif (field(about, 'redis_mode') or field(about, 'server_mode')) == 'cluster' then
+  return {'cluster'}
+elseif field(replication, 'role') ~= 'master' then
+  return {'replica'}
+end
+local _, online = string.gsub(replication, 'state=online', '')
+if servers > 0 and online >= servers then
+  return {'more-servers', tostring(online + 1)}
+end
+
+-- A server that may have lost writes forgets the locks. So does one to which a replica has attached: that replica may have given
+-- another primary its majority meanwhile.
+local server, replicas = runId .. ' ' .. replId, full .. ' ' .. partial
+local noted = redis.call('HMGET', locks, '.server', '.replicas', '.generation', '.changes', '.size')
+local generation, changes = noted[3], tonumber(noted[4])
+local cause = not (noted[1] and generation and changes) and 'empty'
+    or noted[1] ~= server and 'server'
+    or noted[2] ~= replicas and 'replica'
+
+-- Tells all views of a change. Without a name, they fall so far behind that they list anew.
+local function announce(name)
+  changes = changes + (name and 1 or RING + 1)
+  redis.call('HSET', locks, '.changes', changes, '.' .. changes % RING, name or '', '.size', 0)
+  redis.call('HSET', locks, '.size', redis.call('HLEN', locks))
+  redis.call('PUBLISH', channel, '')
+end
+
+if cause then
+  generation, changes = random, 0
+  redis.call('HSET', locks, '.proof', random) -- a full server refuses only the first write of a script, and never DEL
+  redis.call('DEL', locks)
+  redis.call('HSET', locks, '.server', server, '.replicas', replicas, '.generation', generation, '.proof', random,
+    '.cause', cause, '.began', redis.call('TIME')[1])
+  announce()
+elseif tonumber(noted[5]) ~= redis.call('HLEN', locks) then
+  announce()
+end
+
+if proved ~= generation then
+  if servers > 1 then
+    redis.call('HSET', locks, '.proof', random)
+  end
+  local origin = redis.call('HMGET', locks, '.cause', '.began')
+  local age = redis.call('TIME')[1] - (tonumber(origin[2]) or 0)
+  return {'unproved', generation, origin[1] or 'empty', tostring(age), field(info('memory'), 'maxmemory_policy') or '',
+    field(info('memory'), 'maxmemory') or '0'}
+end
+
+-- A value is a checksum, a space, and a JSON array: birth, a random id, and the parts of the content. Returns the name, the version and
+-- that array.
+local function decode(name, value)
+  if not value then
+    return nil
+  end
+  local json = string.sub(value, 42)
+  local sum = redis.sha1hex(name .. json)
+  if sum == string.sub(value, 1, 40) then
+    return {name, generation .. sum, cjson.decode(json)}
+  elseif shelf ~= locks then
+    return {name, generation .. sum, {}}
+  end
+  -- No view has heard of this edit. The holder must hear of it before another node begins to count.
+  redis.call('HDEL', locks, name)
+  announce()
+  return nil
+end
+
+local function read(name)
+  return decode(name, redis.call('HGET', shelf, name))
+end
+
+local function list()
+  local records, fields = {}, redis.call('HGETALL', shelf)
+  for i = 1, #fields, 2 do
+    if string.sub(fields[i], 1, 1) ~= '.' then
+      records[#records + 1] = decode(fields[i], fields[i + 1])
+    end
+  end
+  return records
+end
+
+if request == 'read' then
+  return {'read', {(read(ARGV[6]))}}
+elseif request == 'list' then
+  return {'read', list()}
+elseif request == 'view' then
+  local seen, records, deleted, known = tonumber(ARGV[7]), {}, {}, {}
+  local function isNear()
+    return ARGV[6] == generation and seen <= changes and changes - seen <= RING
+  end
+  if isNear() then
+    for change = seen + 1, changes do
+      local name = redis.call('HGET', locks, '.' .. change % RING)
+      if name and not known[name] then
+        known[name] = true
+        local record = read(name)
+        table.insert(record and records or deleted, record or name)
+      end
+    end
+  end
+  if isNear() then -- reading may have found an edit
+    return {'changed', records, generation, tostring(changes), deleted}
+  end
+  records = list()
+  return {'all', records, generation, tostring(changes)}
+end
+
+-- What remains is a write. It names the version that it expects, or none for a creation.
+local name = ARGV[6]
+local old = read(name)
+if (old and old[2] or '') ~= ARGV[7] then
+  return {'conflict', {}}
+end
+local value
+if request == 'delete' then
+  redis.call('HDEL', shelf, name)
+else
+  local json = cjson.encode({old and old[3][1] or random, random, unpack(ARGV, 8)})
+  value = redis.sha1hex(name .. json) .. ' ' .. json
+  redis.call('HSET', shelf, name, value)
+end
+if shelf == locks then
+  announce(name)
+end
+return {'written', {(decode(name, value))}}

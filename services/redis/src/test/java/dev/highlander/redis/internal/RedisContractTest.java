@@ -1,0 +1,61 @@
+package dev.highlander.redis.internal;
+
+import dev.highlander.embedded.RedisServer;
+import dev.highlander.embedded.RedisWire;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.testkit.LocksContract;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
+class RedisContractTest extends LocksContract {
+    private static final Fixture SHARED = new Fixture();
+    private static RedisServer server;
+    private static RedisWire wire;
+
+    /** A database for each test spares its nodes the hints of most others. */
+    private final int database = Fixture.nextDatabase();
+
+    @BeforeAll
+    static void start() {
+        server = SHARED.server("databases " + Fixture.DATABASES);
+        wire = SHARED.closing(new RedisWire(server.port()));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        SHARED.close();
+    }
+
+    @Override
+    protected Locks open(String node, Namespace namespace) {
+        return Fixture.open(server.url(wire.port()).replace("?", "/" + database + "?"), node, namespace);
+    }
+
+    @Override
+    protected Duration patience() {
+        return Fixture.PATIENCE;
+    }
+
+    @Override
+    protected Optional<Outage> outage() {
+        return Optional.of(new Outage() {
+            @Override
+            public void begin() {
+                wire.silence();
+            }
+
+            @Override
+            public void end() {
+                wire.heal();
+            }
+        });
+    }
+}

@@ -1,0 +1,163 @@
+package dev.highlander.redis.internal;
+
+import static dev.highlander.redis.internal.Fixture.content;
+import static dev.highlander.redis.internal.Fixture.failure;
+import static dev.highlander.store.spi.Store.LOCKS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.embedded.Ports;
+import dev.highlander.embedded.RedisServer;
+import dev.highlander.embedded.ServerCertificate;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.store.spi.Item;
+import dev.highlander.store.spi.Store;
+import dev.highlander.store.spi.StoreException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
+class ServerSetUpTest {
+    @RegisterExtension
+    final Fixture fixture = new Fixture();
+
+    private Problem refusal(String url) {
+        StoreException failure = failure(() -> fixture.store(url).create(LOCKS, "a", content("x")));
+        assertThat(failure.isRefusal()).as(failure.getMessage()).isTrue();
+        return failure.problem();
+    }
+
+    private static String as(String login, RedisServer server) {
+        return server.url().replace("//", "//" + login + "@");
+    }
+
+    @Test
+    void a_user_needs_each_of_the_printed_rights_and_no_other() throws Exception {
+        RedisServer server = fixture.server("user default off");
+        RedisServer replica =
+                fixture.server("replicaof 127.0.0.1 " + server.port(), "masteruser admin", "masterauth admin");
+        Fixture.await(() -> replica.info("master_link_status").equals("up"));
+        String url = as("app:p%40%3F%2F+:%25", server).replace("?servers=1", "/3?servers=2");
+        List<String> rights = List.of(RedisProvider.RIGHTS.split(" "));
+
+        allow(server, rights);
+        useEveryCommand(url);
+        assertThat(server.info("db3")).startsWith("keys=1");
+        for (String right : rights) {
+            allow(server, rights.stream().filter(each -> !each.equals(right)).toList());
+            assertThat(failure(() -> useEveryCommand(url)).problem().code())
+                    .as(right)
+                    .isEqualTo(right.equals("+info") ? "NO_INFO" : "NO_RIGHT");
+        }
+    }
+
+    private static void allow(RedisServer server, List<String> rights) {
+        server.command(("ACL SETUSER app reset on >p@?/+:% " + String.join(" ", rights)).split(" ", -1));
+        server.command("FLUSHALL");
+        server.command("SCRIPT", "FLUSH");
+    }
+
+    private void useEveryCommand(String url) {
+        Store store = fixture.store(url);
+        store.delete(LOCKS, store.create(LOCKS, "a", content("x")).orElseThrow());
+        try {
+            store.follow(new Store.Viewer() {
+                @Override
+                public void all(List<Item> items) {
+                    store.close();
+                }
+
+                @Override
+                public void changed(List<Item> items, List<String> deleted) {}
+            });
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void a_wrong_or_missing_password_is_refused_and_never_quoted() {
+        RedisServer server = fixture.server("requirepass right");
+
+        assertThat(refusal(server.url()).code()).isEqualTo("LOGIN");
+        assertThat(refusal(as(":hunter2", server)).toString())
+                .endsWith("[LOGIN]")
+                .doesNotContain("hunter2");
+        assertThat(fixture.store(as(":right", server)).list(LOCKS)).isEmpty();
+    }
+
+    @Test
+    void tls_checks_the_authority_and_the_name_of_the_host(@TempDir Path folder) throws Exception {
+        ServerCertificate certificate = ServerCertificate.of(folder, "ip:127.0.0.1");
+        Path ca = Files.writeString(folder.resolve("ca.pem"), certificate.certificate());
+        int port = Ports.take();
+        fixture.server(
+                "tls-port " + port,
+                "tls-auth-clients no",
+                "tls-cert-file " + ca,
+                "tls-key-file " + Files.writeString(folder.resolve("key.pem"), certificate.key()));
+        String rest = ":" + port + "?servers=1";
+
+        assertThat(fixture.store("rediss://127.0.0.1" + rest + "&ca-file=" + ca).create(LOCKS, "a", content("x")))
+                .isPresent();
+        assertThat(refusal("rediss://127.0.0.1" + rest).code()).isEqualTo("CERTIFICATE");
+        assertThat(refusal("rediss://localhost" + rest + "&ca-file=" + ca).code())
+                .isEqualTo("CERTIFICATE");
+    }
+
+    @Test
+    void redis_cluster_is_refused() {
+        RedisServer server = fixture.server("cluster-enabled yes", "cluster-port " + Ports.take());
+        assertThat(refusal(server.url()).code()).isEqualTo("REDIS_CLUSTER");
+
+        server.command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+        Fixture.await(() -> server.command("CLUSTER", "INFO").contains("cluster_state:ok"));
+
+        assertThat(refusal(server.url()).code()).isEqualTo("REDIS_CLUSTER");
+    }
+
+    @Test
+    void a_replica_is_refused_and_so_is_a_primary_with_more_servers_than_stated() {
+        RedisServer primary = fixture.server();
+        RedisServer replica = fixture.server("replicaof 127.0.0.1 " + primary.port());
+        Fixture.await(() -> primary.info("slave0").contains("state=online"));
+
+        assertThat(refusal(replica.url()).code()).isEqualTo("REPLICA");
+        assertThat(refusal(primary.url()).what())
+                .endsWith("has 2 servers with its replicas, but the setting servers is 1.");
+    }
+
+    @Test
+    void a_server_without_info_is_refused() {
+        assertThat(refusal(fixture.server("rename-command INFO \"\"").url()).code())
+                .isEqualTo("NO_INFO");
+    }
+
+    @Test
+    void a_full_server_is_refused_until_it_has_room() {
+        RedisServer server = fixture.server("maxmemory 1");
+        assertThat(refusal(server.url()).code()).isEqualTo("OUT_OF_MEMORY");
+
+        server.command("CONFIG", "SET", "maxmemory", "0");
+        assertThat(fixture.store(server.url()).create(LOCKS, "b", content("x"))).isPresent();
+
+        server.command("CONFIG", "SET", "maxmemory", "1");
+        assertThat(refusal(server.url()).code()).isEqualTo("OUT_OF_MEMORY");
+    }
+
+    @Test
+    void a_server_that_may_evict_any_key_works_with_a_warning() {
+        Store store = fixture.store(fixture.server("maxmemory 100mb", "maxmemory-policy allkeys-lru")
+                .url());
+
+        assertThat(store.list(LOCKS)).isEmpty();
+        assertThat(store.warning()).map(Problem::code).contains("EVICTION");
+    }
+}
