@@ -319,7 +319,9 @@ public class RecordProtocol {
             if (other.name().equals(present.name)) {
                 continue;
             }
-            long still = rules.stillAfter(other.lease() > 0 ? other.lease() : view.longestLease());
+            // An edit may have shortened the lease.
+            long still =
+                    rules.stillAfter(other.isSealed() ? other.lease() : Math.max(other.lease(), view.longestLease()));
             long age = now.wallMicros() - other.content().written(); // a node may not live long enough to count
             boolean isOld = other.content().written() > 0 && age > (other.isOver() ? still / 1000 : DAY_MICROS);
             boolean standsStill = orders.hasCome(other.seenAt() + still, now.at());
