@@ -17,6 +17,7 @@ module dev.highlander.core {
     exports dev.highlander.time;
 
     uses dev.highlander.spi.LockServiceProvider;
+    uses dev.highlander.spi.PodLabel.Provider;
 
     provides dev.highlander.spi.LockServiceProvider with
             dev.highlander.internal.files.FileProvider;

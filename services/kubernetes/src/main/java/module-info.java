@@ -1,4 +1,4 @@
-/** Leases of Kubernetes as a lock service. */
+/** Leases of Kubernetes as a lock service, and a label on the pod that runs a child. */
 @org.jspecify.annotations.NullMarked
 module dev.highlander.kubernetes {
     requires transitive dev.highlander.core;
@@ -11,4 +11,6 @@ module dev.highlander.kubernetes {
 
     provides dev.highlander.spi.LockServiceProvider with
             dev.highlander.kubernetes.internal.KubernetesProvider;
+    provides dev.highlander.spi.PodLabel.Provider with
+            dev.highlander.kubernetes.internal.LabelProvider;
 }

@@ -33,6 +33,7 @@ import dev.highlander.lock.Messages;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
+import dev.highlander.spi.PodLabel;
 import dev.highlander.spi.Visitors;
 import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.CheckReturnValue;
@@ -44,6 +45,7 @@ import dev.highlander.time.DurationText;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +91,9 @@ public final class Highlander implements AutoCloseable {
 
         @Nullable
         URI address;
+
+        @Nullable
+        PodLabel podLabel;
 
         Placement placement = Placement.ANYWHERE;
         boolean closedByShutdownHook = true;
@@ -242,6 +247,33 @@ public final class Highlander implements AutoCloseable {
     public Highlander address(URI where) {
         URI address = LocationMessage.checkedAddress(where);
         return with(changed -> changed.address = address);
+    }
+
+    /**
+     * Labels this Kubernetes pod while a child runs here, so that a Service can select the holder. Works with every lock service,
+     * and needs highlander-kubernetes and the rights to list and patch pods. Use the returned copy for one key only.
+     *
+     * <p>The removal begins with the child's stop, and never delays it. The release of the key waits for the removal, for a tenth of
+     * the lease at most. The next holder removes a label that was left behind. Failures are logged, retried and shown by
+     * {@link Singleton#labelProblem()}; the child runs anyway.
+     *
+     * @param label {@code name=value}, such as {@code runs-the-relay=yes}
+     * @throws IllegalArgumentException if the label is invalid, this process is not in a pod, or highlander-kubernetes is missing
+     */
+    @CheckReturnValue
+    public Highlander podLabel(String label) {
+        return podLabel(label, System.getenv());
+    }
+
+    /** Like {@link #podLabel(String)}, but finds the pod by the given environment variables, such as {@code POD_NAME}. */
+    @CheckReturnValue
+    public Highlander podLabel(String label, Map<String, String> environment) {
+        Objects.requireNonNull(label, "label");
+        return labelledBy(PodLabel.of(label, Objects.requireNonNull(environment, "environment")));
+    }
+
+    Highlander labelledBy(PodLabel label) {
+        return with(changed -> changed.podLabel = label);
     }
 
     /**
@@ -686,6 +718,9 @@ public final class Highlander implements AutoCloseable {
 
     private OpenSingleton open(Key key, ChildSpec child, Restarts restarts, Closer closer) {
         Policy policy = policy(child, restarts);
+        if (settings.podLabel != null) {
+            runtime.refuseSharedLabel(settings.podLabel.name(), key);
+        }
         if (child.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart recipe) {
             JobsStart jobs = runtime.openJobs(key, recipe, child.shutdown().nanos(), settings.storedRequestsOnly);
             OpenSingleton singleton = open(key, child.start(new StartWithTerm(child.id(), jobs)), policy, closer);
@@ -706,7 +741,8 @@ public final class Highlander implements AutoCloseable {
                 settings.halt,
                 settings.address,
                 settings.placement,
-                settings.storedRequestsOnly));
+                settings.storedRequestsOnly,
+                settings.podLabel));
         OpenSingleton singleton = new OpenSingleton(runner);
         OpenSingletons.add(singleton, settings.closedByShutdownHook ? closer : Closer.SOMEBODY_ELSE);
         runner.open(singleton, settings.listeners);

@@ -2,6 +2,7 @@ package dev.highlander;
 
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.ChildCounts;
@@ -76,6 +77,11 @@ public interface Singleton extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Why the {@linkplain Highlander#podLabel(String) pod's label} can't be set or removed at present. Empty if all is well. */
+    default Optional<Problem> labelProblem() {
+        return Optional.empty();
+    }
+
     /** Whether the child may run on this node at all; see {@link Highlander#candidate}. */
     default boolean isCandidate() {
         return true;
@@ -131,8 +137,9 @@ public interface Singleton extends AutoCloseable {
     /**
      * Stops the child if it runs here, and releases the key. Idempotent.
      *
-     * <p>Waits for at most the child's grace plus a second for its kill, and leaves the thread's interrupt flag as it
-     * was. If the child itself or a listener calls this, it begins the stop and does not wait.
+     * <p>Waits for at most the child's grace plus a second for its kill, and for a tenth of the lease more if the pod has a
+     * label. Leaves the thread's interrupt flag as it was. If the child itself or a listener calls this, it begins the stop and does
+     * not wait.
      *
      * @throws dev.highlander.lock.StuckChildException if the child ignores its kill: its key is not released
      */

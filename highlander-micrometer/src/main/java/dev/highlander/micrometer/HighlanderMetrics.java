@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code highlander.state}, tagged {@code state}: 1 for the present state, 0 for the others
  *   <li>{@code highlander.paused}: 1 while the key is paused
  *   <li>{@code highlander.drained}: 1 while this node is drained, unless the key is paused too
+ *   <li>{@code highlander.label.problem}: 1 while the {@linkplain Singleton#labelProblem() pod's label} can't be set or removed
  *   <li>{@code highlander.transitions}, tagged {@code to} and {@code reason}: the number of transitions
  *   <li>{@code highlander.conflicts}: how often another node held the key as well, and won
  *   <li>{@code highlander.settle}: the time from a grant until the child may start

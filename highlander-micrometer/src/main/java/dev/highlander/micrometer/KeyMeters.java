@@ -58,6 +58,11 @@ final class KeyMeters {
                 "Whether this node is drained, unless the key is paused",
                 Tags.empty(),
                 of -> of.obeys(Standstill.Kind.NODE));
+        gauge(
+                "highlander.label.problem",
+                "Whether the label of this pod can't be set or removed",
+                Tags.empty(),
+                of -> of.open.stream().anyMatch(each -> each.labelProblem().isPresent()) ? 1 : 0);
         settle = timer("highlander.settle", "From a grant of the key to the start that it allowed");
         takeover = timer("highlander.takeover", "From a grant of the key until the child ran here");
         new Transitions(registry, tags).show();

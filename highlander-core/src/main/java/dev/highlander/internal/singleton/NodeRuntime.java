@@ -2,6 +2,7 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Highlander;
 import dev.highlander.NotHeldException;
+import dev.highlander.State;
 import dev.highlander.internal.hint.LocalSingleton;
 import dev.highlander.internal.hint.LocationRunner;
 import dev.highlander.internal.hint.MoveHandler;
@@ -141,6 +142,19 @@ public final class NodeRuntime {
 
     public synchronized List<SingletonRunner> open() {
         return List.copyOf(open);
+    }
+
+    /** @throws IllegalArgumentException if the singleton of another key sets a pod label called {@code name} */
+    public void refuseSharedLabel(String name, Key key) {
+        for (SingletonRunner other : open()) {
+            if (other.hasLabel(name)
+                    && other.state() != State.CLOSED
+                    && !other.key().normal().equals(key.normal())) {
+                throw new IllegalArgumentException("The keys " + other.key() + " and " + key
+                        + " both have a pod label called " + name
+                        + ". Give each key a label with a name of its own, because they may run in different pods.");
+            }
+        }
     }
 
     private synchronized List<LocalSingleton> local() {

@@ -8,6 +8,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.lock.Subscription;
@@ -88,6 +89,11 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     @Override
     public Optional<Standstill> standstill() {
         return runner.standstill();
+    }
+
+    @Override
+    public Optional<Problem> labelProblem() {
+        return runner.labelProblem();
     }
 
     @Override

@@ -69,7 +69,17 @@ final class Rehearsal implements Locks, SingletonListener {
         TermTask body = term -> new CountDownLatch(1).await();
         ChildSpec child = ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
         this.runner = control.enter(threads -> new SingletonRunner(
-                Key.of(NAME), child, this, policy, control, threads, JvmHalt.real(), null, Placement.ANYWHERE, false));
+                Key.of(NAME),
+                child,
+                this,
+                policy,
+                control,
+                threads,
+                JvmHalt.real(),
+                null,
+                Placement.ANYWHERE,
+                false,
+                null));
     }
 
     /** Starts the rehearsal on the first call in this JVM. Does nothing on a test's clock. */

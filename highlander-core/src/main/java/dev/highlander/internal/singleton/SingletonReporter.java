@@ -5,6 +5,7 @@ import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
@@ -124,6 +125,15 @@ final class SingletonReporter {
                 "over on this node, because the key can't be claimed: " + why.getMessage()
                         + " Close singletons before their locks.",
                 null);
+    }
+
+    /** {@code problem} is null if the problem is over. */
+    void labelProblem(@Nullable Problem problem) {
+        if (problem == null) {
+            events.execute(() -> say("the label of this pod is correct again."));
+        } else {
+            error(problem.toString(), null);
+        }
     }
 
     private void error(String what, @Nullable Throwable cause) {

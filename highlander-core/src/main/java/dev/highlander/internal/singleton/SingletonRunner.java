@@ -16,10 +16,13 @@ import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Loss;
+import dev.highlander.spi.PodLabel;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildInfo;
 import dev.highlander.supervisor.ChildSpec;
@@ -29,6 +32,7 @@ import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -67,6 +71,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
     private final boolean obeysOnlyStored;
     private final PlacementRunner placements;
     private final SingletonReporter reporter;
+    private final @Nullable LabelKeeper label;
     private final Agenda decisions;
     private final ChildExecutor executor;
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
@@ -79,6 +84,8 @@ public final class SingletonRunner implements Child, LocalSingleton {
     private long wakeAt = Long.MAX_VALUE;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
     private boolean closing;
+    /** A release that waits for the removal of the label, and all actions since. There is no child meanwhile. */
+    private @Nullable List<Action> postponed;
     /** Whether the child is being stopped so that any other node gets the key. */
     private boolean gives;
 
@@ -99,7 +106,8 @@ public final class SingletonRunner implements Child, LocalSingleton {
             JvmHalt halt,
             @Nullable URI address,
             Placement placement,
-            boolean obeysOnlyStored) {
+            boolean obeysOnlyStored,
+            @Nullable PodLabel label) {
         this.key = key;
         this.spec = spec;
         this.locks = locks;
@@ -114,10 +122,14 @@ public final class SingletonRunner implements Child, LocalSingleton {
         this.executor = threads.executor();
         this.wake = () -> handle(new Event.Tick());
         this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads.events());
+        this.label = label == null ? null : new LabelKeeper(label, key, locks.time(), threads, reporter);
     }
 
     public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners) {
         reporter.opened(spec, asUsersSeeIt, listeners);
+        if (label != null) {
+            decisions.execute(label::begin);
+        }
         opened = true;
         int betterRanks = placement.rank(locks.node().name());
         if (betterRanks > 0) {
@@ -217,6 +229,15 @@ public final class SingletonRunner implements Child, LocalSingleton {
     Optional<Duration> standingAside() {
         long end = asideUntil;
         return end <= locks.time().nanos() ? Optional.empty() : Optional.of(until(end));
+    }
+
+    Optional<Problem> labelProblem() {
+        return label == null ? Optional.empty() : label.problem();
+    }
+
+    /** Whether this singleton sets a pod label called {@code name}. */
+    boolean hasLabel(String name) {
+        return label != null && label.name().equals(name);
     }
 
     Optional<Standstill> standstill() {
@@ -399,11 +420,41 @@ public final class SingletonRunner implements Child, LocalSingleton {
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            try {
-                perform(action);
-            } catch (Throwable t) {
-                reporter.broken(action, t); // the remaining actions must still run
+            if (action instanceof Action.Release && label != null && postponed == null) {
+                removeLabelBefore(action, label);
             }
+            if (postponed != null) {
+                postponed.add(action);
+            } else {
+                tryToPerform(action);
+            }
+        }
+    }
+
+    /** Postpones all actions until the label is removed, for a tenth of the lease at most. */
+    private void removeLabelBefore(Action release, LabelKeeper keeper) {
+        try {
+            endTerm();
+            keeper.follow(null);
+            if (!keeper.isRemoved()) {
+                List<Action> actions = new ArrayList<>();
+                keeper.awaitRemoval(
+                        locks.guarantee().lease().orElse(Lease.DEFAULT).margin(), () -> {
+                            postponed = null;
+                            actions.forEach(this::tryToPerform);
+                        });
+                postponed = actions;
+            }
+        } catch (Throwable t) {
+            reporter.broken(release, t); // the key is released at once
+        }
+    }
+
+    private void tryToPerform(Action action) {
+        try {
+            perform(action);
+        } catch (Throwable t) {
+            reporter.broken(action, t); // the remaining actions must still run
         }
     }
 
@@ -436,6 +487,9 @@ public final class SingletonRunner implements Child, LocalSingleton {
         } else if (action instanceof Action.Changed changed) {
             changed(changed);
         } else if (action instanceof Action.Over over) {
+            if (label != null) {
+                label.cancel();
+            }
             OpenSingletons.forget(new OpenSingleton(this)); // before any waiter sees the end
             closed.complete(over.exit());
             runtime.leave(this);
@@ -570,6 +624,9 @@ public final class SingletonRunner implements Child, LocalSingleton {
         synchronized (closed) {
             state = changed.to();
             closed.notifyAll();
+        }
+        if (label != null) {
+            label.follow(changed.to() == State.RUNNING ? term().orElse(null) : null);
         }
         runtime.locations().changed(this);
         gives = changed.to() == State.STOPPING
