@@ -1,5 +1,6 @@
 package dev.highlander.cli;
 
+import dev.highlander.Highlander;
 import dev.highlander.TermStart;
 import dev.highlander.cli.guard.GuardOptions;
 import dev.highlander.cli.guard.GuardedCommand;
@@ -29,6 +30,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,6 +140,7 @@ final class RunCommand extends PlaceCommand {
             throw FailedException.usage("There is no command to run. Give one after the options, or after --.");
         }
         Key wanted = key;
+        UnaryOperator<Highlander> podLabel = child.podLabel(environment);
         where.refuseLedger(how);
         if (job.oncePer().isPresent()) {
             how.needJobRecords();
@@ -195,6 +198,7 @@ final class RunCommand extends PlaceCommand {
                         recorder,
                         new ServiceManager(environment, narrator),
                         address,
+                        podLabel,
                         how.storedRequestsOnly()),
                 launch,
                 narrator);

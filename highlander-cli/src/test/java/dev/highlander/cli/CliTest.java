@@ -57,6 +57,8 @@ class CliTest {
             run --key k --local --                   | There is no command to run. Give one after the options, or after --.
             run --key k --local -- <empty>           | The command is empty. Give a program, then its arguments.
             run --key k --local -- sh <nul>          | A word of the command has a NUL character, which no program can be given. Remove it.
+            run --key k --local --pod-label a -- x   | --pod-label: The pod label "a" has no value. Write NAME=VALUE, such as runs-the-relay=yes.
+            run --key k --local --pod-label a=b -- x | --pod-label: The pod label "a=b" needs a pod, and KUBERNETES_SERVICE_HOST is not set.
             run --key k --lokal -- x                 | There is no option --lokal. Did you mean --local? 'highlander run --help' shows all options.
             run --kye k --local -- x                 | There is no option --kye. Did you mean --key? 'highlander run --help' shows all options.
             run --key k -x                           | There is no option -x.

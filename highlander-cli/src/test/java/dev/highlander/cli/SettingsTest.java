@@ -55,6 +55,7 @@ class SettingsTest {
             Map.entry("stored-requests-only", List.of("false", "true", "false")),
             Map.entry("if-free", List.of("false", "true", "false")),
             Map.entry("on-change", List.of("null", "a", "b")),
+            Map.entry("pod-label", List.of("null", "a=b", "c=d")),
             Map.entry("once-per", List.of("null", "12h", "1h")),
             Map.entry("time-limit", List.of("PT0S", "4h", "1h")),
             Map.entry("quiet", List.of("false", "true", "false")),

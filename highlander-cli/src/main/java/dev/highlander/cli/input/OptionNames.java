@@ -52,6 +52,7 @@ public final class OptionNames {
             "once-per",
             "only-address",
             "peers",
+            "pod-label",
             "postgres",
             "quiet",
             "quorum",

@@ -1,11 +1,14 @@
 package dev.highlander.cli.run;
 
+import dev.highlander.Highlander;
 import dev.highlander.TermStart;
 import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.Durations;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.spi.PodLabel;
 import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.Command;
 import dev.highlander.supervisor.Restart;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -73,6 +77,14 @@ public final class ChildOptions implements Settings.Aware {
             description = "With --ready-when: stop a command that is not ready within this time, and count that as a"
                     + " failure. 0 means no limit. Default: 1m.")
     private @Nullable Duration readyTimeout;
+
+    @Option(
+            names = "--pod-label",
+            paramLabel = "NAME=VALUE",
+            order = 37,
+            description = "Label this Kubernetes pod while the command runs here and is ready, so that a Service can"
+                    + " select it. Needs the rights to list and patch pods.")
+    private @Nullable String podLabel;
 
     @Option(
             names = "--on-change",
@@ -141,6 +153,25 @@ public final class ChildOptions implements Settings.Aware {
         protected ReadyWhen read(String text) {
             return ReadyWhen.parse(text);
         }
+    }
+
+    /**
+     * Returns the function that adds the label of {@code --pod-label} to a Highlander.
+     *
+     * @throws FailedException if the label is invalid, or if this process is not in a pod
+     */
+    public UnaryOperator<Highlander> podLabel(Map<String, String> environment) {
+        String label = podLabel;
+        if (label == null) {
+            return UnaryOperator.identity();
+        }
+        try {
+            var unused = PodLabel.of(label, environment);
+        } catch (IllegalArgumentException e) {
+            throw FailedException.usage(
+                    settings.shown("pod-label") + ": " + PrintableText.escaped(String.valueOf(e.getMessage())));
+        }
+        return highlander -> highlander.podLabel(label, environment);
     }
 
     public Duration grace() {

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ public final class Run {
      * @param recorder records the runs, if there is a table for them
      * @param manager tells systemd that this node is up
      * @param address the address at which other nodes can call the command; null for none
+     * @param podLabel adds the label of {@code --pod-label}
      * @param storedRequestsOnly whether to refuse requests that the lock service has not stored
      */
     public record Options(
@@ -82,6 +84,7 @@ public final class Run {
             Optional<RunRecorder> recorder,
             ServiceManager manager,
             @Nullable URI address,
+            UnaryOperator<Highlander> podLabel,
             boolean storedRequestsOnly) {}
 
     /**
@@ -173,6 +176,7 @@ public final class Run {
                 .backoff(options.child.backoff())
                 .standAside(Duration.ZERO) // the key is free during each backoff, so a standby gets it anyway
                 .withoutShutdownHook();
+        highlander = options.podLabel.apply(highlander);
         if (options.address != null) {
             highlander = highlander.address(options.address);
         }
@@ -200,6 +204,7 @@ public final class Run {
         singleton = started;
         if (page != null) {
             page.standstill(started::standstill);
+            page.labelProblem(started::labelProblem);
         }
         account.begin();
         synchronized (conditions) { // Otherwise the condition that is read here could overwrite a newer one.

@@ -37,6 +37,7 @@ final class StatusPage implements SingletonListener {
     private OptionalLong token = OptionalLong.empty();
     private long starts;
     private Supplier<Optional<Standstill>> standstill = Optional::empty;
+    private Supplier<Optional<Problem>> labelProblem = Optional::empty;
 
     /** {@code clock} is {@link System#nanoTime()}, or a substitute in tests. */
     StatusPage(Facts facts, LongSupplier clock, Instant now) {
@@ -60,6 +61,10 @@ final class StatusPage implements SingletonListener {
     /** {@code of} supplies the standstill that keeps this node from running the command. */
     synchronized void standstill(Supplier<Optional<Standstill>> of) {
         standstill = of;
+    }
+
+    synchronized void labelProblem(Supplier<Optional<Problem>> of) {
+        labelProblem = of;
     }
 
     synchronized void condition(Condition condition) {
@@ -101,6 +106,7 @@ final class StatusPage implements SingletonListener {
                 "leaseMillis",
                 facts.lease.map(lease -> lease.length().toMillis()).orElse(null));
         fields.put("standstill", standstill.get().orElse(null));
+        labelProblem.get().ifPresent(problem -> fields.put("labelProblem", fields(problem)));
         fields.put("health", healthFields());
         fields.put("lockService", lockServiceFields());
         return JsonLine.of(fields);

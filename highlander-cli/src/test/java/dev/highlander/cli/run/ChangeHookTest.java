@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script of the Kubernetes example once failed when one request did, and its Service led nowhere from then on. */
+/** A script that switches traffic must survive a failed request, or the traffic would lead nowhere from then on. */
 @DisabledOnOs(OS.WINDOWS)
 class ChangeHookTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -68,6 +68,7 @@ class LateListenersTest {
                         Optional.empty(),
                         new ServiceManager(Map.of(), narrator),
                         null,
+                        highlander -> highlander,
                         false),
                 launch,
                 narrator);

@@ -114,4 +114,11 @@ public @interface ClusterSingleton {
 
     /** The instances that should run the singleton only if no other can. Written like {@link #preferredNodes}. */
     String[] avoidedNodes() default {};
+
+    /**
+     * A label that this Kubernetes pod has while the singleton runs here, such as {@code runs-the-relay=yes}: see {@link
+     * dev.highlander.Highlander#podLabel(String)}. May have {@code ${placeholders}} and {@code #{expressions}}. An empty text sets
+     * no label, so {@code ${relay.pod-label:}} also works outside Kubernetes.
+     */
+    String podLabel() default "";
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
 import dev.highlander.Term;
+import dev.highlander.internal.hint.Placement;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Log;
@@ -93,8 +95,12 @@ class ExpressionAsTextTest {
         found(application.withBean(Attributes.class), singleton -> {
             assertThat(singleton.child().shutdown().nanos()).isEqualTo(6_000_000_000L);
             assertThat(singleton.child().expectedProgress()).contains(Duration.ofMinutes(5));
-            assertThat(singleton.preferred()).containsExactly("web-eu", "a", "b");
-            assertThat(singleton.avoided()).containsExactly("c", "d");
+            Placement placement = ((OpenSingleton)
+                            Highlander.find(singleton.key()).orElseThrow())
+                    .runner()
+                    .placement();
+            assertThat(placement.preferred()).containsExactly("a", "b", "web-eu");
+            assertThat(placement.avoided()).containsExactly("c", "d");
         });
     }
 

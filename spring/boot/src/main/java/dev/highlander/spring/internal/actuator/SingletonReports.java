@@ -52,7 +52,11 @@ public final class SingletonReports {
                         .or(() -> Optional.of("It never runs on this instance, which is not a candidate.")
                                 .filter(never -> state == State.STANDBY && !singleton.isCandidate()))
                         .orElseGet(() -> why(
-                                state, singleton.settling(), singleton.standingAside(), term.map(Term::since), facts)),
+                                state, singleton.settling(), singleton.standingAside(), term.map(Term::since), facts))
+                        .concat(singleton
+                                .labelProblem()
+                                .map(problem -> " " + problem)
+                                .orElse("")),
                 term.map(Term::token).orElse(null),
                 term.map(present -> present.since().toString()).orElse(null),
                 holder(state, term, facts),

@@ -78,7 +78,8 @@ final class AttributeValues {
         });
     }
 
-    private Optional<String> text(String attribute) {
+    /** Empty if the attribute is blank. */
+    Optional<String> text(String attribute) {
         return Optional.of(evaluated(withProperties(attribute)).strip()).filter(text -> !text.isEmpty());
     }
 

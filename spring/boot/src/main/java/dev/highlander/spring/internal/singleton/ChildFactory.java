@@ -7,6 +7,7 @@ import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.HighlanderCustomizer;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.scheduled.JobSettings;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
@@ -63,7 +64,7 @@ final class ChildFactory {
         try {
             if (annotation == null) {
                 ChildSpec spec = (ChildSpec) bean;
-                return new SingletonBean(Key.of(spec.id()), spec, origin, name, List.of(), List.of(), null);
+                return new SingletonBean(Key.of(spec.id()), spec, origin, name, highlander, null);
             }
             Key key = values.key(annotation.value(), origin);
             if (annotation.catchUp()) {
@@ -227,8 +228,7 @@ final class ChildFactory {
                     with(annotation, jobs.draft().shutdown(shutdown(patienceOfSpring))),
                     origin,
                     name,
-                    values.names(annotation.preferredNodes()),
-                    values.names(annotation.avoidedNodes()),
+                    highlanderFor(annotation),
                     new SingletonBean.Scheduled(
                             jobs, values.duration(annotation.grace()).isPresent())));
         } catch (IllegalArgumentException | IllegalStateException e) {
@@ -298,14 +298,16 @@ final class ChildFactory {
     }
 
     private SingletonBean singleton(ClusterSingleton annotation, Key key, ChildSpec child, String origin, String bean) {
-        return new SingletonBean(
-                key,
-                child,
-                origin,
-                bean,
-                values.names(annotation.preferredNodes()),
-                values.names(annotation.avoidedNodes()),
-                null);
+        return new SingletonBean(key, child, origin, bean, highlanderFor(annotation), null);
+    }
+
+    /** Keeps each setting of a {@link HighlanderCustomizer} that the annotation leaves out. */
+    private Highlander highlanderFor(ClusterSingleton annotation) {
+        String[] preferred = values.names(annotation.preferredNodes()).toArray(String[]::new);
+        String[] avoided = values.names(annotation.avoidedNodes()).toArray(String[]::new);
+        Highlander here = preferred.length == 0 ? highlander : highlander.preferredNodes(preferred);
+        here = avoided.length == 0 ? here : here.avoidedNodes(avoided);
+        return values.text(annotation.podLabel()).map(here::podLabel).orElse(here);
     }
 
     private ChildSpec with(ClusterSingleton annotation, ChildSpec child) {

@@ -3,12 +3,10 @@ package dev.highlander.spring.internal.singleton;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.lock.Key;
-import dev.highlander.spring.HighlanderCustomizer;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
@@ -20,8 +18,7 @@ import org.springframework.beans.BeansException;
  * @param child the code that runs
  * @param origin the place of its definition, for messages
  * @param bean the name of the bean that runs. It must exist until the child has ended
- * @param preferred the instances that should run it
- * @param avoided the instances that should run it only if no other can
+ * @param highlander the application's Highlander, with the settings of the annotation
  * @param scheduled the rest of its definition, if it has {@code @Scheduled} methods. Then {@code child} is only a draft
  */
 record SingletonBean(
@@ -29,8 +26,7 @@ record SingletonBean(
         ChildSpec child,
         String origin,
         String bean,
-        List<String> preferred,
-        List<String> avoided,
+        Highlander highlander,
         @Nullable Scheduled scheduled) {
     /**
      * The {@code @Scheduled} methods of a singleton.
@@ -48,7 +44,7 @@ record SingletonBean(
         try {
             Shutdown shutdown = termination().map(Shutdown::grace).orElse(child.shutdown());
             return new SingletonBean(
-                    key, scheduled.jobs().child().shutdown(shutdown), origin, bean, preferred, avoided, scheduled);
+                    key, scheduled.jobs().child().shutdown(shutdown), origin, bean, highlander, scheduled);
         } catch (BeansException e) {
             throw SingletonProblems.unknownScheduler(origin, e);
         }
@@ -61,14 +57,7 @@ record SingletonBean(
                 : scheduled.jobs().termination();
     }
 
-    /**
-     * Starts the singleton. Without preferred or avoided nodes of its own, it uses those that a {@link HighlanderCustomizer}
-     * has set.
-     */
-    Singleton start(Highlander highlander) {
-        Highlander here =
-                preferred.isEmpty() ? highlander : highlander.preferredNodes(preferred.toArray(String[]::new));
-        here = avoided.isEmpty() ? here : here.avoidedNodes(avoided.toArray(String[]::new));
-        return here.start(key, child);
+    Singleton start() {
+        return highlander.start(key, child);
     }
 }

@@ -192,9 +192,7 @@ public final class SingletonsLifecycle
             if (!defined.isEmpty()) {
                 keepAlive(stopped);
             }
-            defined.stream()
-                    .filter(each -> each.scheduled() == null)
-                    .forEach(singleton -> open.add(singleton.start(highlander)));
+            defined.stream().filter(each -> each.scheduled() == null).forEach(singleton -> open.add(singleton.start()));
             CountDownLatch thisStart = stopped;
             defined.stream()
                     .flatMap(each -> Stream.ofNullable(each.scheduled()))
@@ -217,7 +215,7 @@ public final class SingletonsLifecycle
                 .reduce(patienceOfSpring, BinaryOperator.maxBy(Duration::compareTo));
         for (SingletonBean singleton : scheduled) {
             warnOfLongStop(singleton);
-            open.add(singleton.start(highlander));
+            open.add(singleton.start());
         }
     }
 
