@@ -1,4 +1,5 @@
-# Two pods stand ready, and the command runs in one of them. The Service leads to that one.
+# Two pods stand ready, and the command runs in one of them. The Service leads to that one. The key is in Postgres;
+# kubernetes-leases.yaml needs no database.
 #
 #   kubectl create secret generic mail-relay --from-literal=url='postgres://relay:secret@db.example/app'
 #   kubectl apply -f kubernetes.yaml
@@ -48,7 +49,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: mail-relay
-          image: mail-relay:latest # of Containerfile, with curl
+          image: mail-relay:latest # of Containerfile
           args: ["mail-relay"]
           env:
             - name: HIGHLANDER_KEY
@@ -61,18 +62,13 @@ spec:
                   key: url
             - name: HIGHLANDER_HTTP
               value: 0.0.0.0:8080 # for the probes
-            # Labels this pod before the command counts as ready, and takes the label away before the key is released.
-            # Status 75 asks Highlander to repeat the script.
-            - name: HIGHLANDER_ON_CHANGE
-              value: |
-                case $HIGHLANDER_CHANGE in started) runs='"yes"' ;; *) runs=null ;; esac
-                case $KUBERNETES_SERVICE_HOST in *:*) api="[$KUBERNETES_SERVICE_HOST]" ;; *) api=$KUBERNETES_SERVICE_HOST ;; esac
-                dir=/var/run/secrets/kubernetes.io/serviceaccount
-                curl -gfsS -m 4 -o /dev/null -X PATCH --cacert $dir/ca.crt \
-                  -H "Authorization: Bearer $(cat $dir/token)" -H 'Content-Type: application/merge-patch+json' \
-                  -d "{\"metadata\":{\"labels\":{\"runs-the-command\":$runs}}}" \
-                  "https://$api:$KUBERNETES_SERVICE_PORT/api/v1/namespaces/$(cat $dir/namespace)/pods/$HOSTNAME" ||
-                  exit 75
+            # The pod has this label while the command runs in it. The Service selects it.
+            - name: HIGHLANDER_POD_LABEL
+              value: runs-the-command=yes
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
           ports:
             - name: health
               containerPort: 8080
@@ -143,7 +139,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: ["pods"]
-    verbs: ["patch"]
+    verbs: ["list", "patch"]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -72,6 +72,7 @@ class ArchiveIT {
                 "examples/crontab",
                 "examples/highlander@.service",
                 "examples/kubernetes.yaml",
+                "examples/kubernetes-leases.yaml",
                 "LICENSE")) {
             assertThat(packaged.home().resolve(file)).isNotEmptyFile();
         }

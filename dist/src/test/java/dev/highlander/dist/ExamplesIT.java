@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** The examples are well-formed and leave a stop the time that it needs. None of them is run: there is nothing to run it. */
+/** The examples are well-formed and leave a stop the time that it needs. */
 class ExamplesIT {
     private Packaged packaged;
 
@@ -72,6 +72,13 @@ class ExamplesIT {
         assertThat(container.get("livenessProbe").toString()).contains("tcpSocket");
         String grace = find(example("Containerfile"), "\"--grace\", \"([0-9]+s)\"");
         assertEnoughTimeToStop(grace, pod.get("terminationGracePeriodSeconds").toString());
+    }
+
+    @Test
+    void the_manifest_for_leases_leaves_time_to_stop() throws Exception {
+        assertEnoughTimeToStop(
+                find(example("Containerfile"), "\"--grace\", \"([0-9]+s)\""),
+                find(example("kubernetes-leases.yaml"), "terminationGracePeriodSeconds: ([0-9]+)"));
     }
 
     @Test

@@ -1,168 +1,169 @@
 package dev.highlander.dist;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
-import dev.highlander.dist.Packaged.Ended;
+import dev.highlander.embedded.KubernetesServer;
+import dev.highlander.embedded.KubernetesServer.Tenant;
+import dev.highlander.embedded.PostgresServer;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.StreamSupport;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** The script of the Kubernetes example labels the pod that runs the command. A small server stands for the API server. */
+/**
+ * A real API server accepts the Kubernetes examples, and their Roles suffice. There is no kubelet, so the test creates the pods of
+ * each Deployment, and runs the command with their variables and their service account.
+ */
+@Tag("thorough")
 class KubernetesExampleIT {
-    private static final String ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
-    private static final char[] PASSWORD = "secret".toCharArray();
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
+    private KubernetesServer server;
+    private Tenant tenant;
     private Packaged packaged;
-    private HttpsServer server;
-    private volatile int answer = 200;
 
     @BeforeEach
     void start() throws Exception {
         packaged = Packaged.warm();
-        Path account = Files.createDirectory(packaged.directory().resolve("account"));
-        Files.writeString(account.resolve("token"), "a-token");
-        Files.writeString(account.resolve("namespace"), "shop");
-        server = HttpsServer.create();
-        server.setHttpsConfigurator(new HttpsConfigurator(certificate(account)));
-        server.createContext("/", this::answer);
+        Optional<String> missing = KubernetesServer.missing("kubectl");
+        assumeTrue(missing.isEmpty(), missing::orElseThrow);
+        server = KubernetesServer.shared();
+        tenant = server.newTenant(List.of());
     }
 
     @AfterEach
-    void stop() {
-        server.stop(0);
+    void stop() throws InterruptedException {
+        for (Process process : processes) {
+            process.destroyForcibly().waitFor();
+        }
         packaged.close();
     }
 
-    /** Makes a certificate for this machine, and puts it where pods find that of their API server. */
-    private SSLContext certificate(Path account) throws Exception {
-        String keys = packaged.directory().resolve("keys").toString();
-        String tool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        keytool(
-                tool,
-                "-genkeypair",
-                "-keystore",
-                keys,
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=api",
-                "-ext",
-                "san=ip:127.0.0.1,ip:::1");
-        keytool(
-                tool,
-                "-exportcert",
-                "-keystore",
-                keys,
-                "-rfc",
-                "-file",
-                account.resolve("ca.crt").toString());
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        try (InputStream file = Files.newInputStream(Path.of(keys))) {
-            store.load(file, PASSWORD);
+    @Test
+    void the_example_with_postgres_labels_the_pod_that_runs() throws Exception {
+        try (PostgresServer postgres = PostgresServer.start(18)) {
+            packaged.with("DATABASE_URL", postgres.url());
+            followTheLabel(apply("kubernetes.yaml"));
         }
-        KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        managers.init(store, PASSWORD);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(managers.getKeyManagers(), null, null);
-        return context;
     }
 
-    private void keytool(String... words) throws Exception {
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("-alias", "api", "-storetype", "PKCS12", "-storepass", String.valueOf(PASSWORD)));
-        Ended ended = packaged.run(all, "");
-        assertThat(ended.status()).as(ended.out() + ended.err()).isZero();
+    @Test
+    void the_example_with_leases_labels_the_pod_that_runs() throws Exception {
+        followTheLabel(apply("kubernetes-leases.yaml"));
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        requests.add(String.join(
-                " ",
-                exchange.getRequestMethod(),
-                exchange.getRequestURI().toString(),
-                exchange.getRequestHeaders().getFirst("Authorization"),
-                exchange.getRequestHeaders().getFirst("Content-Type"),
-                new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
-        exchange.sendResponseHeaders(answer, -1);
-        exchange.close();
-    }
+    /** The first pod is killed with its label. The second takes over, and is then stopped in order. */
+    private void followTheLabel(List<Object> objects) throws Exception {
+        Map<?, ?> selector = (Map<?, ?>) at(objects.get(1), "spec", "selector");
+        Object template = at(objects.get(0), "spec", "template");
 
-    /** Kubernetes gives an IPv6 address without the brackets that a URL needs. */
-    @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1", "::1"})
-    void the_pod_has_a_label_while_the_command_runs(String host) throws Exception {
-        InetAddress address = InetAddress.getByName(host);
-        assumeTrue(NetworkInterface.getByInetAddress(address) != null, "this machine lacks the address " + host);
-        server.bind(new InetSocketAddress(address, 0), 0);
-        server.start();
-        assumeTrue(packaged.works("command -v curl"), "no curl here");
-        packaged.with("KUBERNETES_SERVICE_HOST", host)
-                .with(
-                        "KUBERNETES_SERVICE_PORT",
-                        Integer.toString(server.getAddress().getPort()))
-                .with("HOSTNAME", "mail-relay-1")
-                .with("no_proxy", "*");
-        String script = script().replace(ACCOUNT, "'" + packaged.directory().resolve("account") + "'")
-                .replace(" $dir/", " \"$dir\"/") // this directory has a blank in its name
-                .replace(" -m 4 ", " -m 100 "); // for a busy machine
+        Process first = run("first", template);
+        awaitSelected(selector, List.of("first"));
+        Process second = run("second", template);
+        first.destroyForcibly().waitFor();
+        awaitSelected(selector, List.of("second"));
+        second.destroy();
 
-        for (String change : List.of("waiting", "started", "ended")) {
-            Ended ended = packaged.with("HIGHLANDER_CHANGE", change).run(List.of("sh", "-c", script), "");
-            assertThat(ended.status()).as(ended.err()).isZero();
+        assertThat(second.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        String log = Files.readString(log("second"));
+        assertThat(log).doesNotContain("FORBIDDEN");
+        if (!log.contains("[LABEL_")) { // a busy server may take longer than the release waits
+            assertThat(selected(selector)).isEmpty();
         }
-
-        String patch = "PATCH /api/v1/namespaces/shop/pods/mail-relay-1 Bearer a-token application/merge-patch+json"
-                + " {\"metadata\":{\"labels\":{\"runs-the-command\":";
-        assertThat(requests).containsExactly(patch + "null}}}", patch + "\"yes\"}}}", patch + "null}}}");
-
-        answer = 503;
-        assertThat(packaged.run(List.of("sh", "-c", script), "").status())
-                .as("asks to be repeated")
-                .isEqualTo(75);
     }
 
-    @SuppressWarnings("unchecked")
-    private String script() throws IOException {
-        String manifest = Files.readString(packaged.home().resolve("examples/kubernetes.yaml"));
-        Map<String, Object> deployment = (Map<String, Object>) StreamSupport.stream(
-                        new Load(LoadSettings.builder().build())
-                                .loadAllFromString(manifest)
-                                .spliterator(),
-                        false)
-                .findFirst()
-                .orElseThrow();
-        Map<String, Object> template =
-                (Map<String, Object>) ((Map<String, Object>) deployment.get("spec")).get("template");
-        List<Map<String, Object>> containers =
-                (List<Map<String, Object>>) ((Map<String, Object>) template.get("spec")).get("containers");
-        return ((List<Map<String, Object>>) containers.get(0).get("env"))
-                .stream()
-                        .filter(variable -> "HIGHLANDER_ON_CHANGE".equals(variable.get("name")))
-                        .map(variable -> variable.get("value").toString())
-                        .findFirst()
-                        .orElseThrow();
+    private List<Object> apply(String example) throws IOException {
+        Path file = packaged.home().resolve("examples").resolve(example);
+        assertThat(kubectl("apply", "--validate=strict", "--filename=" + file)).doesNotContain("Warning");
+        List<Object> objects = new ArrayList<>();
+        new Load(LoadSettings.builder().build())
+                .loadAllFromString(Files.readString(file))
+                .forEach(objects::add);
+        String account = (String) at(objects.get(0), "spec", "template", "spec", "serviceAccountName");
+        Files.writeString(tenant.tokenFile(), kubectl("create", "token", account));
+        return objects;
+    }
+
+    private Process run(String pod, Object template) throws IOException {
+        Map<String, Object> metadata = Map.of("name", pod, "labels", at(template, "metadata", "labels"));
+        Map<String, Object> object =
+                Map.of("apiVersion", "v1", "kind", "Pod", "metadata", metadata, "spec", at(template, "spec"));
+        Path file = packaged.directory().resolve(pod + ".yaml");
+        Files.writeString(file, new Dump(DumpSettings.builder().build()).dumpToString(object));
+        kubectl("create", "--filename=" + file);
+
+        // The files of the service account are not where a pod has them, so the URLs name them.
+        String inPod = "kubernetes:" + tenant.url().substring(tenant.url().indexOf('?'));
+        packaged.with("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+                .with("KUBERNETES_SERVICE_PORT", Integer.toString(server.port()))
+                .with("POD_API_URL", inPod);
+        Object container = ((List<?>) at(template, "spec", "containers")).get(0);
+        for (Object each : (List<?>) at(container, "env")) {
+            String name = (String) at(each, "name");
+            if (((Map<?, ?>) each).get("value") instanceof String value) {
+                packaged.with(name, value.replace("kubernetes:", inPod).replace("0.0.0.0:8080", "127.0.0.1:0"));
+            } else if (at(each, "valueFrom").toString().contains("fieldPath=metadata.name")) {
+                packaged.with(name, pod);
+            }
+        }
+        Process process = packaged.builder(
+                        List.of(packaged.launcher().toString(), "run", "--connect-timeout", "0", "--", "sleep", "600"))
+                .redirectErrorStream(true)
+                .redirectOutput(log(pod).toFile())
+                .start();
+        processes.add(process);
+        return process;
+    }
+
+    private void awaitSelected(Map<?, ?> selector, List<String> pods) {
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(selected(selector))
+                        .as(Files.readString(log(pods.get(0))))
+                        .isEqualTo(pods));
+    }
+
+    private List<String> selected(Map<?, ?> selector) {
+        String labels = selector.entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
+        String path = "/api/v1/namespaces/" + tenant.namespace() + "/pods?labelSelector=" + labels;
+        Object list = new Load(LoadSettings.builder().build())
+                .loadFromString(server.request("GET", path, "").body());
+        return ((List<?>) at(list, "items"))
+                .stream().map(pod -> (String) at(pod, "metadata", "name")).toList();
+    }
+
+    private Path log(String pod) {
+        return packaged.directory().resolve(pod + ".log");
+    }
+
+    private String kubectl(String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.add("--namespace=" + tenant.namespace());
+        return server.kubectl(all.toArray(String[]::new));
+    }
+
+    private static Object at(Object yaml, String... path) {
+        Object found = yaml;
+        for (String name : path) {
+            found = ((Map<?, ?>) found).get(name);
+        }
+        return found;
     }
 }
