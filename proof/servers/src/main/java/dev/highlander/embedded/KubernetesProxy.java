@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,9 +23,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
-/** A proxy before a {@link KubernetesServer}, without TLS. It records requests, and can change them or answer them itself. */
+/** A proxy before a {@link KubernetesServer}, without TLS. It records requests, and can answer them itself. */
 public final class KubernetesProxy implements AutoCloseable {
     private final String target;
     private final HttpClient client;
@@ -36,7 +36,6 @@ public final class KubernetesProxy implements AutoCloseable {
     });
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
     private volatile Function<Request, Optional<Answer>> answers = request -> Optional.empty();
-    private volatile UnaryOperator<String> paths = path -> path;
     private volatile boolean isBuffering;
 
     /**
@@ -58,7 +57,7 @@ public final class KubernetesProxy implements AutoCloseable {
         try {
             target = server.address();
             client = server.client();
-            listener = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+            listener = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -83,14 +82,9 @@ public final class KubernetesProxy implements AutoCloseable {
         return List.copyOf(requests);
     }
 
-    /** Answers the requests for which {@code own} has an answer. A 429 asks for a pause of three seconds. */
+    /** Answers the requests for which {@code own} has an answer. A 429 asks for a pause of ten seconds. */
     public void answer(Function<Request, Optional<Answer>> own) {
         answers = own;
-    }
-
-    /** Changes the path and the query of each request. */
-    public void rewrite(UnaryOperator<String> change) {
-        paths = change;
     }
 
     /** While this is on, a watch stays open and passes nothing. It stays silent after it has dropped an event. */
@@ -107,12 +101,12 @@ public final class KubernetesProxy implements AutoCloseable {
         requests.add(request);
         Optional<Answer> own = answers.apply(request);
         if (own.isPresent()) {
-            exchange.getResponseHeaders().set("Retry-After", own.get().status() == 429 ? "3" : "0");
+            exchange.getResponseHeaders().set("Retry-After", own.get().status() == 429 ? "10" : "0");
             exchange.sendResponseHeaders(own.get().status(), 0);
             exchange.getResponseBody().write(own.get().body().getBytes(UTF_8));
             return;
         }
-        HttpRequest.Builder forward = HttpRequest.newBuilder(URI.create(target + paths.apply(request.path())))
+        HttpRequest.Builder forward = HttpRequest.newBuilder(URI.create(target + request.path()))
                 .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()));
         for (String header : List.of("Authorization", "Content-Type", "Accept")) {
             exchange.getRequestHeaders()

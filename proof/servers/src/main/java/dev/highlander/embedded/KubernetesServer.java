@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -48,12 +49,14 @@ public final class KubernetesServer implements LocalServer {
     private final int port = Ports.take();
     private final int etcdPort = Ports.take();
     private final int peerPort = Ports.take();
+    private final int proxyPort = Ports.take();
     private final String adminToken = UUID.randomUUID().toString();
     private final AtomicInteger tenants = new AtomicInteger();
     private final Process etcd;
     private volatile Process api;
     private volatile @Nullable HttpClient client;
     private @Nullable Tenant first;
+    private @Nullable Process proxy;
 
     /** The answer to a request. */
     public record Answer(int status, String body) {}
@@ -246,6 +249,15 @@ public final class KubernetesServer implements LocalServer {
         }
     }
 
+    /** Returns the port of a {@code kubectl proxy}, which has the rights of the administrator. The first call starts it. */
+    public synchronized int kubectlProxy() {
+        if (proxy == null) {
+            proxy = launch("kubectl", "proxy", "--kubeconfig=" + kubeconfig(), "--port=" + proxyPort);
+            await("kubectl", proxy, () -> listens(proxyPort));
+        }
+        return proxyPort;
+    }
+
     HttpClient client() throws IOException {
         HttpClient known = client;
         if (known == null) {
@@ -363,7 +375,7 @@ public final class KubernetesServer implements LocalServer {
     }
 
     private static boolean listens(int port) {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException notYet) {
             return false;
@@ -417,10 +429,13 @@ public final class KubernetesServer implements LocalServer {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (proxy != null) {
+            proxy.destroyForcibly();
+        }
         crash();
         Programs.waitFor(etcd.destroyForcibly(), START_LIMIT);
-        Stream.of(port, etcdPort, peerPort).forEach(Ports::giveBack);
+        Stream.of(port, etcdPort, peerPort, proxyPort).forEach(Ports::giveBack);
         try {
             Installation.remove(directory);
         } catch (IOException e) {

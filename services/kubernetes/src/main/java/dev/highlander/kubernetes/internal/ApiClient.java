@@ -10,14 +10,20 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,15 +40,21 @@ public final class ApiClient implements AutoCloseable {
     /** The kubelet replaces a token minutes before it expires. */
     private static final long READ_AGAIN_NANOS = 60_000_000_000L;
 
+    private static final int MOST_ABANDONED = 4;
+
     private final Access access;
     private final Duration limit;
 
     // Guarded by this.
+    private final Deque<Future<?>> abandoned = new ArrayDeque<>();
     private @Nullable HttpClient client;
     private Optional<String> token = Optional.empty();
     private Optional<String> authorities = Optional.empty();
+    private Optional<SSLContext> tls = Optional.empty();
     private long readAt = System.nanoTime();
-    private boolean hasConnections;
+    /** Counts the answers of the present client. */
+    private long answers;
+
     private boolean isClosed;
 
     /** Does not connect. {@code limit} is the time for one answer. */
@@ -78,20 +90,19 @@ public final class ApiClient implements AutoCloseable {
     /** The client's own timeout would not cover the body. */
     private Reply exchange(Link link, HttpRequest.Builder request, long deadline) {
         var pending = link.client.sendAsync(link.signed(request), BodyHandlers.ofString(StandardCharsets.UTF_8));
+        var unused = pending.thenRun(() -> answered(link.client));
         try {
-            Reply reply = reply(pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
-            answered(link.client);
-            return reply;
+            return reply(pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException e) {
-            timedOut(link.client);
+            timedOut(link);
+            abandon(pending).forEach(old -> old.cancel(true));
             throw Problems.timeout(limit, access);
         } catch (ExecutionException e) {
             throw failed(e);
         } catch (InterruptedException e) {
+            pending.cancel(true);
             Thread.currentThread().interrupt();
             throw Problems.of(e, access);
-        } finally {
-            pending.cancel(true);
         }
     }
 
@@ -169,7 +180,7 @@ public final class ApiClient implements AutoCloseable {
         return new Reply(response.statusCode(), Json.parse(response.body()), Duration.ofSeconds(seconds));
     }
 
-    private record Link(HttpClient client, Optional<String> token) {
+    private record Link(HttpClient client, Optional<String> token, long answers) {
         HttpRequest signed(HttpRequest.Builder request) {
             token.ifPresent(bearer -> request.setHeader("Authorization", "Bearer " + bearer));
             return request.build();
@@ -189,19 +200,22 @@ public final class ApiClient implements AutoCloseable {
                 }
             }
         }
-        return new Link(Objects.requireNonNull(client), token);
+        return new Link(Objects.requireNonNull(client), token, answers);
     }
 
     private void readFiles() {
         token = access.token();
         Optional<String> present = access.authorities();
-        if (client == null || !present.equals(authorities)) {
+        if (!present.equals(authorities)) {
+            tls = present.map(access::trusting);
+            authorities = present;
+            retire();
+        }
+        if (client == null) {
             HttpClient.Builder next =
                     HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY);
-            present.map(access::trusting).ifPresent(next::sslContext);
-            retire();
+            tls.ifPresent(next::sslContext); // the same context resumes sessions, which spares a slow server
             client = next.build();
-            authorities = present;
         }
         readAt = System.nanoTime() + READ_AGAIN_NANOS;
     }
@@ -214,15 +228,32 @@ public final class ApiClient implements AutoCloseable {
 
     @SuppressWarnings("ReferenceEquality")
     private synchronized void answered(HttpClient used) {
-        hasConnections |= used == client;
+        answers += used == client ? 1 : 0;
     }
 
-    /** The idle connections may lead to the same dead server. Each would cost a timeout, and three of those cost the lease. */
+    /**
+     * The idle connections may lead to the same dead server. Each would cost a timeout, and three of those cost the lease. A server that
+     * has answered meanwhile is only slow, and new handshakes would slow it more.
+     */
     @SuppressWarnings("ReferenceEquality")
-    private synchronized void timedOut(HttpClient used) {
-        if (used == client && hasConnections) {
+    private synchronized void timedOut(Link used) {
+        if (used.client == client && answers > 0 && answers == used.answers) {
             retire();
         }
+    }
+
+    /**
+     * Leaves a request open that has timed out, and returns older ones to cancel. Cancelling closes the connection, so a node that is too
+     * slow for a handshake would never get one.
+     */
+    private synchronized List<Future<?>> abandon(Future<?> request) {
+        abandoned.removeIf(Future::isDone);
+        abandoned.add(request);
+        List<Future<?>> surplus = new ArrayList<>();
+        while (abandoned.size() > (isClosed ? 0 : MOST_ABANDONED)) {
+            surplus.add(abandoned.remove());
+        }
+        return surplus;
     }
 
     /** Lets open requests end. Before Java 21, only the garbage collector can end a client's thread and its idle connections. */
@@ -235,12 +266,17 @@ public final class ApiClient implements AutoCloseable {
             // See above.
         }
         client = null;
-        hasConnections = false;
+        answers = 0;
     }
 
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        retire();
+    public void close() {
+        List<Future<?>> open;
+        synchronized (this) {
+            isClosed = true;
+            retire();
+            open = List.copyOf(abandoned);
+        }
+        open.forEach(request -> request.cancel(true));
     }
 }

@@ -88,7 +88,7 @@ final class KubernetesService extends StoreService {
                 List<String> all = new ArrayList<>(super.assumptions());
                 all.add("A restore of etcd keeps the API server unreachable for " + settle + ".");
                 all.add("Nobody puts back an old copy of a Lease while nodes run.");
-                all.add("All nodes have the same lease, if somebody deletes Leases.");
+                all.add("All nodes have the same lease, if somebody deletes or edits Leases.");
                 if (!shared.isEmpty()) {
                     all.add("Nobody deletes a shared Lease, and the other elector's lease duration is at least "
                             + settle + ".");

@@ -106,17 +106,25 @@ final class LeaseStore implements Store {
         long writesBefore = writes.get();
         long eventsBefore = events.get();
         try {
-            api.watch(leases + selecting(LOCKS) + from, event -> show(event, viewer))
-                    .ifPresent(refusal -> warning =
-                            Optional.of(Problems.of(refusal, "watch", access).problem()));
+            Optional<Reply> refusal = api.watch(leases + selecting(LOCKS) + from, event -> show(event, viewer));
+            if (refusal.isPresent()) {
+                warning = Optional.of(Problems.of(refusal.get(), "watch", access).problem());
+                return;
+            }
         } catch (StoreException broken) {
             // The next list shows whether the server is gone, or only this connection.
         } catch (InterruptedException replaced) {
-            boolean wasSilent = writes.get() > writesBefore && events.get() == eventsBefore;
-            if (wasSilent && silentWatches.incrementAndGet() > MOST_SILENT_WATCHES) {
-                warning = Optional.of(Problems.silentWatch(access));
+            if (writes.get() > writesBefore) {
+                countIfSilent(eventsBefore);
             }
             throw replaced;
+        }
+        countIfSilent(eventsBefore);
+    }
+
+    private void countIfSilent(long eventsBefore) {
+        if (events.get() == eventsBefore && silentWatches.incrementAndGet() > MOST_SILENT_WATCHES) {
+            warning = Optional.of(Problems.silentWatch(access));
         }
     }
 

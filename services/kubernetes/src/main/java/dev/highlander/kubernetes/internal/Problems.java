@@ -81,7 +81,7 @@ final class Problems {
         return new Problem(
                 "SILENT_WATCH",
                 "Watches of " + access.server()
-                        + " report no changes, so this node lists all Leases after each heartbeat.",
+                        + " report no changes, so this node keeps listing all Leases.",
                 "Switch off buffering in the proxy before the API server, or check the server's load.");
     }
 

@@ -10,19 +10,22 @@ import dev.highlander.embedded.KubernetesServer.Answer;
 import dev.highlander.embedded.KubernetesServer.Tenant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Lease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Each trouble with the API server is a condition with a remedy, and the node goes on when the trouble ends. */
 class ConditionsTest extends Scene {
     private static final Answer TOO_MANY = new Answer(429, "Too many requests, please try again later.\n");
+    /** The trouble itself uses up a part of the lease. */
+    private static final Lease LONG_LEASE = Lease.of(Duration.ofSeconds(16));
 
     private Tenant without(String verb) {
         return server.newTenant(KubernetesServer.VERBS.stream()
@@ -120,6 +123,9 @@ class ConditionsTest extends Scene {
         assertThat(refused.phase()).isEqualTo(Phase.REFUSED);
         assertThat(refused.toString()).contains(tenant.tokenFile().toString()).doesNotContain("s3cret");
 
+        Files.delete(tenant.tokenFile());
+        awaitProblem(node, "CREDENTIALS");
+
         rotate(tenant, server.newToken(tenant));
         awaitHealth(node);
     }
@@ -180,7 +186,7 @@ class ConditionsTest extends Scene {
                                 .filter(ConditionsTest::isForKey)
                                 .toList(),
                         all -> all.size() > 1);
-        assertThat(tries.get(1).at() - tries.get(0).at()).isGreaterThan(3_000_000_000L);
+        assertThat(tries.get(1).at() - tries.get(0).at()).isGreaterThan(10_000_000_000L);
 
         proxy.answer(request -> Optional.empty());
         nextStart();
@@ -191,16 +197,16 @@ class ConditionsTest extends Scene {
         return request.isWrite() && (request.path() + request.body()).contains("highlander-key-");
     }
 
-    /** A heartbeat that obeyed the pause of three seconds would come too late. */
+    /** A heartbeat that obeyed the pause of ten seconds would come too late. */
     @Test
     void a_child_outlasts_a_throttled_heartbeat() throws InterruptedException {
         KubernetesProxy proxy = proxy();
-        Highlander node = node("a", proxy.url(server.newTenant()));
+        Highlander node = node("a", proxy.url(server.newTenant()), LONG_LEASE);
         nextStart();
 
         AtomicBoolean throttled = new AtomicBoolean();
         proxy.answer(request -> Optional.of(TOO_MANY).filter(any -> request.isWrite() && !throttled.getAndSet(true)));
-        awaitChecks(node, 4);
+        awaitChecks(node, 3);
 
         assertThat(throttled).isTrue();
         assertThat(starts).isEmpty();
@@ -210,7 +216,7 @@ class ConditionsTest extends Scene {
     @Test
     void a_child_outlasts_silent_watches_and_the_node_warns_of_them() throws InterruptedException {
         KubernetesProxy proxy = proxy();
-        Highlander node = node("a", proxy.url(server.newTenant()));
+        Highlander node = node("a", proxy.url(server.newTenant()), LONG_LEASE);
         nextStart();
 
         proxy.silenceWatches(true);
@@ -222,23 +228,20 @@ class ConditionsTest extends Scene {
         assertThat(running).hasValue(1);
     }
 
+    /** The server sends this event with the status 200. A real one needs a history of more than a minute. */
     @Test
     void a_watch_from_an_outdated_version_is_followed_by_a_new_list() throws InterruptedException {
         KubernetesProxy proxy = proxy();
-        Tenant tenant = server.newTenant();
-        assertThat(server.request("GET", tenant.leases() + "?watch=true&resourceVersion=1", "")
-                        .body())
-                .contains("\"type\":\"ERROR\"", "\"code\":410");
-        AtomicInteger outdated = new AtomicInteger();
-        proxy.rewrite(path -> path.contains("watch=true") && outdated.incrementAndGet() <= 2
-                ? path.replaceFirst("resourceVersion=\\d+", "resourceVersion=1")
-                : path);
-
-        Highlander node = node("a", proxy.url(tenant));
+        Answer expired = new Answer(200, """
+                {"type":"ERROR","object":{"kind":"Status","metadata":{},"status":"Failure","reason":"Expired","code":410}}
+                """);
+        proxy.answer(request -> Optional.of(expired).filter(any -> request.isWatch()));
+        Highlander node = node("a", proxy.url(server.newTenant()));
 
         nextStart();
+        awaitProblem(node, "SILENT_WATCH");
+        proxy.answer(request -> Optional.empty());
         awaitHealth(node);
-        assertThat(outdated).hasValueGreaterThan(2);
     }
 
     @Test

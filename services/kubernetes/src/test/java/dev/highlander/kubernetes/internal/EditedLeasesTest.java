@@ -21,7 +21,8 @@ class EditedLeasesTest extends Scene {
         node("a", tenant.url());
         first = nextStart();
         key = pathOf(tenant, "highlander-key-");
-        run = pathOf(tenant, "highlander-run-");
+        String id = leases(tenant, "highlander-key-").get(0).text("metadata", "annotations", "highlander.dev/run");
+        run = pathOf(tenant, "highlander-run-" + id);
         Highlander standby = node("b", tenant.url());
         awaitHealth(standby);
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
 import dev.highlander.embedded.KubernetesServer.Tenant;
-import dev.highlander.embedded.Ports;
 import dev.highlander.kubernetes.KubernetesSchema;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,14 +79,7 @@ class GuideTest extends Scene {
 
     @Test
     void kubectl_proxy_serves_a_node_outside_the_cluster() throws InterruptedException {
-        int port = Ports.take();
-        Process proxy = server.launch("kubectl", "proxy", "--kubeconfig=" + server.kubeconfig(), "--port=" + port);
-        closing(proxy::destroyForcibly);
-
-        Highlander node = node(
-                "a",
-                "kubernetes:http://127.0.0.1:" + port + "?kubernetes-namespace="
-                        + server.newTenant().namespace());
+        Highlander node = node("a", urlByKubectl());
 
         nextStart();
         awaitHealth(node);

@@ -3,7 +3,6 @@ package dev.highlander.kubernetes.internal;
 import dev.highlander.embedded.KubernetesProxy;
 import dev.highlander.embedded.KubernetesServer;
 import dev.highlander.embedded.KubernetesServer.Answer;
-import dev.highlander.embedded.KubernetesServer.Tenant;
 import dev.highlander.kubernetes.KubernetesLocks;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
@@ -17,16 +16,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
+/** Nodes connect through {@code kubectl proxy}, because the TLS handshakes of so many would starve one JVM. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class KubernetesContractTest extends LocksContract {
     private final KubernetesServer server = Scene.server();
-    private final Tenant tenant = server.newTenant();
+    private String url = Scene.urlByKubectl();
     private Optional<KubernetesProxy> proxy = Optional.empty();
 
     @Override
     protected Locks open(String node, Namespace namespace) {
-        String url = proxy.map(between -> between.url(tenant)).orElse(tenant.url());
         return KubernetesLocks.connect(
                 LockSettings.of(url).namespace(namespace).node(Node.named(node)).lease(Scene.LEASE));
     }
@@ -46,6 +45,7 @@ class KubernetesContractTest extends LocksContract {
     protected Optional<Outage> outage() {
         KubernetesProxy between = new KubernetesProxy(server);
         proxy = Optional.of(between);
+        url = between.url(server.newTenant());
         return Optional.of(new Outage() {
             @Override
             public void begin() {

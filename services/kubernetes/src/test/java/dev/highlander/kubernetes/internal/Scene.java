@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -54,6 +55,14 @@ abstract class Scene {
         return KubernetesServer.shared();
     }
 
+    /** Returns the URL of a new namespace by way of {@code kubectl proxy}. */
+    static String urlByKubectl() {
+        need("kubectl");
+        String namespace = "proxied-" + UUID.randomUUID();
+        server().create("/api/v1/namespaces", "{\"metadata\":{\"name\":\"" + namespace + "\"}}");
+        return "kubernetes:http://127.0.0.1:" + server().kubectlProxy() + "?kubernetes-namespace=" + namespace;
+    }
+
     /** Skips the test if the server or one of these programs is not installed. */
     static void need(String... programs) {
         Optional<String> missing = KubernetesServer.missing(programs);
@@ -77,14 +86,22 @@ abstract class Scene {
     }
 
     Highlander connect(String node, String url) {
+        return connect(node, url, LEASE);
+    }
+
+    private Highlander connect(String node, String url, Lease lease) {
         return closing(
-                Highlander.connect(LockSettings.of(url).node(Node.named(node)).lease(LEASE))
+                Highlander.connect(LockSettings.of(url).node(Node.named(node)).lease(lease))
                         .withoutShutdownHook());
     }
 
     /** Starts a node that claims {@link #KEY}. */
     Highlander node(String name, String url) {
-        Highlander node = connect(name, url);
+        return node(name, url, LEASE);
+    }
+
+    Highlander node(String name, String url, Lease lease) {
+        Highlander node = connect(name, url, lease);
         var unused = node.run(KEY, term -> {
             began(name, term.token());
             try {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class StalledReplyTest {
     private static final int PATIENCE_MILLIS = 60_000;
 
-    private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     private final ApiClient api = new ApiClient(
             new Access("http://127.0.0.1:" + server.getLocalPort(), "shop", Optional.empty(), Optional.empty()),
             Duration.ofSeconds(5));
@@ -56,17 +56,17 @@ class StalledReplyTest {
 
     @Test
     @Tag("thorough")
-    void a_request_times_out_and_closes_its_connection() throws IOException {
+    void a_request_times_out_and_its_connection_ends_with_the_client() throws IOException {
         FutureTask<?> request = begin(() -> api.get("/"));
 
         try (Socket socket = stall()) {
+            assertThat(request)
+                    .failsWithin(Duration.ofMillis(PATIENCE_MILLIS))
+                    .withThrowableThat()
+                    .withMessageContaining("did not answer within 5 s");
+            api.close();
             awaitEndOf(socket);
         }
-
-        assertThat(request)
-                .failsWithin(Duration.ofMillis(PATIENCE_MILLIS))
-                .withThrowableThat()
-                .withMessageContaining("did not answer within 5 s");
     }
 
     @Test
