@@ -64,6 +64,11 @@ public final class RedisServer implements LocalServer {
         return new RedisServer(Ports.take(), false, List.of(settings));
     }
 
+    /** Starts a Sentinel. {@code settings} say what it monitors. */
+    public static RedisServer startSentinel(String... settings) {
+        return new RedisServer(Ports.take(), true, List.of(settings));
+    }
+
     @Override
     public int port() {
         return port;

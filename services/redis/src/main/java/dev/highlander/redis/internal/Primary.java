@@ -162,6 +162,7 @@ final class Primary implements AutoCloseable {
     /** Begins with another Sentinel each time, because one that is cut off goes on naming the old primary. */
     private Address askSentinels(String master, long deadline) {
         int count = url.addresses.size();
+        StoreException refusal = null;
         for (int left = count; ; left--) {
             nextSentinel = (nextSentinel + 1) % count;
             long share = time.nanos() + (deadline - time.nanos()) / (left + 1);
@@ -176,8 +177,9 @@ final class Primary implements AutoCloseable {
                     return new Address(named.get(0), Integer.parseInt(named.get(1)));
                 });
             } catch (StoreException e) {
+                refusal = e.isRefusal() ? e : refusal;
                 if (left == 1) {
-                    throw e;
+                    throw refusal != null ? refusal : e;
                 }
             }
         }

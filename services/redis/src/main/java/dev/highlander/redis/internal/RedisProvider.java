@@ -1,20 +1,21 @@
 package dev.highlander.redis.internal;
 
 import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Locks;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
-import dev.highlander.lock.Locks;
 import dev.highlander.spi.LockServices;
 import java.util.Set;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
 
 /** Provides Redis or Valkey at a URL that names a server, or its Sentinels. */
 public final class RedisProvider implements LockServiceProvider {
     /** The least rights of an ACL user. Only replicas need {@code +wait}, and only another database than 0 needs {@code +select}. */
-    public static final String RIGHTS = "~highlander:* &highlander:* +eval +evalsha +info +time +hget +hmget +hgetall +hlen"
-            + " +hset +hdel +del +publish +subscribe +wait +select";
+    public static final String RIGHTS =
+            "~highlander:* &highlander:* +eval +evalsha +info +time +hget +hmget +hgetall +hlen"
+                    + " +hset +hdel +del +publish +subscribe +wait +select";
 
     /** Called by the service loader. */
     public RedisProvider() {}

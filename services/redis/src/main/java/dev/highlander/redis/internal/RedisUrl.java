@@ -1,8 +1,6 @@
 package dev.highlander.redis.internal;
 
 import dev.highlander.lock.LockSettings;
-import dev.highlander.spi.LockServiceProvider;
-import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
 import java.io.IOException;
 import java.io.InputStream;

@@ -33,11 +33,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class Fixture implements AfterEachCallback {
     static final Lease LEASE = Lease.of(Duration.ofSeconds(8));
     static final Duration PATIENCE = Duration.ofSeconds(90);
-    static final int DATABASES = 256;
+    private static final int DATABASES = 16;
+
     private static final AtomicInteger DATABASE = new AtomicInteger();
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
+    /** Tests that share a server take turns at its databases, which spares their nodes the hints of most others. */
     static int nextDatabase() {
         return DATABASE.getAndIncrement() % DATABASES;
     }

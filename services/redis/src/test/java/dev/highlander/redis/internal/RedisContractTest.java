@@ -1,7 +1,6 @@
 package dev.highlander.redis.internal;
 
 import dev.highlander.embedded.RedisServer;
-import dev.highlander.embedded.RedisWire;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.testkit.LocksContract;
@@ -18,15 +17,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RedisContractTest extends LocksContract {
     private static final Fixture SHARED = new Fixture();
     private static RedisServer server;
-    private static RedisWire wire;
 
-    /** A database for each test spares its nodes the hints of most others. */
     private final int database = Fixture.nextDatabase();
 
     @BeforeAll
     static void start() {
-        server = SHARED.server("databases " + Fixture.DATABASES);
-        wire = SHARED.closing(new RedisWire(server.port()));
+        server = SHARED.server();
     }
 
     @AfterAll
@@ -36,7 +32,7 @@ class RedisContractTest extends LocksContract {
 
     @Override
     protected Locks open(String node, Namespace namespace) {
-        return Fixture.open(server.url(wire.port()).replace("?", "/" + database + "?"), node, namespace);
+        return Fixture.open(server.url().replace("?", "/" + database + "?"), node, namespace);
     }
 
     @Override
@@ -49,12 +45,12 @@ class RedisContractTest extends LocksContract {
         return Optional.of(new Outage() {
             @Override
             public void begin() {
-                wire.silence();
+                server.crash();
             }
 
             @Override
             public void end() {
-                wire.heal();
+                server.startAgain();
             }
         });
     }

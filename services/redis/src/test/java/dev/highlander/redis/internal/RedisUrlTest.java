@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.spi.Explanation;
-import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.store.spi.Store;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -113,6 +113,26 @@ class ServerSetUpTest {
     }
 
     @Test
+    void a_sentinel_that_is_down_is_skipped_and_the_next_one_may_have_a_password() {
+        RedisServer server = fixture.server();
+        RedisServer sentinel = fixture.closing(RedisServer.startSentinel(
+                "requirepass watch", "sentinel monitor main 127.0.0.1 " + server.port() + " 1"));
+        String down = "127.0.0.1:" + Ports.take();
+        String one = "redis-sentinel://127.0.0.1:" + sentinel.port();
+
+        assertThat(fixture.store(one + "," + down + "?master=main&sentinel-password=watch")
+                        .list(LOCKS))
+                .isEmpty();
+        assertThat(refusal(one + "?master=main").remedy()).contains("sentinel-password");
+        assertThat(refusal(one + "," + down + "?master=other&sentinel-password=watch")
+                        .code())
+                .isEqualTo("UNKNOWN_MASTER");
+        assertThat(refusal(one.replace("//", "//" + down + ",") + "?master=other&sentinel-password=watch")
+                        .code())
+                .isEqualTo("UNKNOWN_MASTER");
+    }
+
+    @Test
     void redis_cluster_is_refused() {
         RedisServer server = fixture.server("cluster-enabled yes", "cluster-port " + Ports.take());
         assertThat(refusal(server.url()).code()).isEqualTo("REDIS_CLUSTER");

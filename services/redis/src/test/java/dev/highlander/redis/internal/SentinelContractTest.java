@@ -1,0 +1,41 @@
+package dev.highlander.redis.internal;
+
+import dev.highlander.embedded.SentinelGroup;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import dev.highlander.testkit.LocksContract;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Execution(ExecutionMode.CONCURRENT)
+class SentinelContractTest extends LocksContract {
+    private static final Fixture SHARED = new Fixture();
+    private static SentinelGroup group;
+
+    private final int database = Fixture.nextDatabase();
+
+    @BeforeAll
+    static void start() {
+        group = SHARED.group();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        SHARED.close();
+    }
+
+    @Override
+    protected Locks open(String node, Namespace namespace) {
+        return Fixture.open(group.url().replace("?", "/" + database + "?"), node, namespace);
+    }
+
+    @Override
+    protected Duration patience() {
+        return Fixture.PATIENCE;
+    }
+}
