@@ -82,6 +82,17 @@ class ExamplesIT {
     }
 
     @Test
+    void the_compose_file_promises_one_copy_and_leaves_time_to_stop() throws Exception {
+        String file = example("compose-redis.yaml");
+        String url = find(file, "HIGHLANDER_LOCKS: \"(.*)\"").replace(":${REDIS_PASSWORD:?}@valkey", "127.0.0.1");
+
+        assertThat(new Load(LoadSettings.builder().build()).loadFromString(file))
+                .isInstanceOf(Map.class);
+        assertThat(packaged.run("explain", "--locks", url).out()).contains("Never two");
+        assertEnoughTimeToStop("10s", find(file, "stop_grace_period: ([0-9]+)s"));
+    }
+
+    @Test
     void the_unit_leaves_time_to_stop() throws Exception {
         String unit = example("highlander@.service");
 

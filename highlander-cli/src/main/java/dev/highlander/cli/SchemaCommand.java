@@ -2,6 +2,7 @@ package dev.highlander.cli;
 
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
 import dev.highlander.jdbc.JdbcSchema;
@@ -9,6 +10,7 @@ import dev.highlander.kubernetes.KubernetesSchema;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.PostgresLedger;
+import dev.highlander.redis.RedisLocks;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "schema",
         customSynopsis = "highlander schema [--database NAME] [--namespace NAME] [--schema SCHEMA] [--lease TIME]"
                 + " [--grant-to ROLE[,ROLE]] [--job-records] [--flow-schema NAMESPACE]%n",
-        header = "Prints the statements that make the tables of highlander, or its Role in Kubernetes.",
+        header = "Prints the statements that make the tables of highlander, or its rights in Kubernetes or Redis.",
         description = {
             "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
                     + " does not connect.",
@@ -32,7 +34,7 @@ import picocli.CommandLine.Option;
                     + " tables in which --jdbc keeps keys. Execute those once.",
             "",
             "With --database kubernetes the output is a Role and its RoleBindings, for kubectl apply in the"
-                    + " namespace of the pods.%n",
+                    + " namespace of the pods. With --database redis it is a command that gives an ACL user the least rights.%n",
         },
         exitCodeList = {
             "0:the statements are on standard output",
@@ -44,6 +46,7 @@ import picocli.CommandLine.Option;
             "  highlander schema --namespace billing --schema ops --lease 30s --grant-to app",
             "  highlander schema --database mysql >V7__highlander.sql",
             "  highlander schema --database kubernetes --grant-to app | kubectl apply -f -",
+            "  highlander schema --database redis --grant-to app | redis-cli",
         })
 final class SchemaCommand implements Callable<Integer>, Settings.Aware {
     private final PrintStream out;
@@ -76,7 +79,8 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             order = 4,
             split = ",",
             description = "The roles of nodes that do not own the tables. Each gets only what it needs. In Kubernetes,"
-                    + " the service accounts of the pods. Default there: default.")
+                    + " the service accounts of the pods. Default there: default. In Redis, the ACL users. Default there:"
+                    + " highlander.")
     private List<String> roles = List.of();
 
     @Option(
@@ -92,7 +96,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             order = 5,
             description =
                     "Print the tables of --jdbc for this database: mysql, mariadb, postgres or h2, or the untested"
-                            + " sqlserver or oracle. With kubernetes, print the Role for Leases.")
+                            + " sqlserver or oracle. With kubernetes, print the Role for Leases. With redis or valkey, print the ACL rule.")
     private @Nullable String database;
 
     @Option(
@@ -129,7 +133,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         }
         refuse("without --database kubernetes", "flow-schema");
         if (database != null) {
-            out.print(tables(database));
+            out.print(database.matches("(?i)redis|valkey") ? redis() : tables(database));
             return ExitStatus.OK;
         }
         if (schema.isBlank()) {
@@ -157,6 +161,19 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(e);
         }
+    }
+
+    private String redis() {
+        refuse("with --database " + database, "namespace", "schema", "lease", "job-records");
+        StringBuilder commands = new StringBuilder();
+        for (String user : roles.isEmpty() ? List.of("highlander") : roles) {
+            if (!user.matches("[\\w.@:-]+")) {
+                throw FailedException.usage("\"" + PrintableText.of(user) + "\" is not the name of a user."
+                        + " Give --grant-to names of letters, digits and the signs . @ : _ -.");
+            }
+            commands.append("ACL SETUSER " + user + " " + RedisLocks.rights() + "\n");
+        }
+        return commands.toString();
     }
 
     /** A file of options may have these for other commands. */

@@ -55,8 +55,8 @@ class LocksOptionTest {
             --locks postgres://app:s3cret@db/app            | Put the URL into HIGHLANDER_LOCKS
             --locks jdbc:mysql://db/app?password=s3cret     | Put the URL into HIGHLANDER_LOCKS
             --locks cluster://c?secret=s3cret-s3cret-s3cret | Put the URL into HIGHLANDER_LOCKS
-            --locks redis://db --drivers pom.xml            | --drivers names a file
-            --locks redis://:s3cret@db                      | Jars of further lock services go into
+            --locks etcd://db --drivers pom.xml             | --drivers names a file
+            --locks etcd://:s3cret@db                       | Jars of further lock services go into
             """)
     void a_contradiction_or_a_visible_secret_is_refused(String options, String message) {
         Result result = run(Map.of(), "explain " + options);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The lock services that a program has on its class path or module path. All front ends find a provider here. */
 public final class LockServices {
@@ -136,11 +137,7 @@ public final class LockServices {
     }
 
     private String remedy(String scheme) {
-        String module = scheme.matches("(jdbc:)?postg(res|resql|is)[:+].*")
-                ? "postgres"
-                : scheme.matches("jdbc:.*|tables:")
-                        ? "jdbc"
-                        : scheme.matches("cluster:|kubernetes:") ? scheme.replace(":", "") : null;
+        String module = moduleOf(scheme);
         if (scheme.equals("file:")
                 || context.classLoader().getResource("dev/highlander/" + module + "/package-info.class") != null) {
             return "Its classes are there, so " + MERGE;
@@ -148,5 +145,19 @@ public final class LockServices {
         return module == null
                 ? "Add the jar of that lock service"
                 : "Add the dependency dev.highlander:highlander-" + module;
+    }
+
+    /** Names the module of Highlander that has the provider for a scheme. */
+    private static @Nullable String moduleOf(String scheme) {
+        if (scheme.matches("(jdbc:)?postg(res|resql|is)[:+].*")) {
+            return "postgres";
+        }
+        if (scheme.matches("jdbc:.*|tables:")) {
+            return "jdbc";
+        }
+        if (scheme.matches("(redis|valkey)s?(-sentinel)?:")) {
+            return "redis";
+        }
+        return scheme.matches("cluster:|kubernetes:") ? scheme.replace(":", "") : null;
     }
 }

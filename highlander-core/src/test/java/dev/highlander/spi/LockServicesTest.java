@@ -69,7 +69,7 @@ public class LockServicesTest {
     @Test
     void a_url_that_nobody_accepts_is_refused_with_a_remedy_and_without_its_password() {
         Map.of(
-                        "redis://app:s3cret@db", "begin with \"redis:\". Add the jar of that lock service",
+                        "rediss://app:s3cret@db", "\"rediss:\". Add the dependency dev.highlander:highlander-redis",
                         "postgres://app:s3cret@db", "dev.highlander:highlander-postgres",
                         "jdbc:postgresql://db?password=s3cret", "dev.highlander:highlander-postgres",
                         "jdbc:mysql://app:s3cret@db", "dev.highlander:highlander-jdbc",

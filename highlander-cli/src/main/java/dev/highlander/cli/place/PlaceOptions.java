@@ -31,9 +31,10 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--locks",
             paramLabel = "URL",
             order = 9,
-            description = "Keep keys in this lock service: postgres://user@host/database, jdbc:mysql://host/database,"
-                    + " kubernetes:, cluster://NAME?peers=HOST:PORT, file:///DIR, or the URL of a lock service in the folder of"
-                    + " --drivers. Without --locks or a short form of it, DATABASE_URL names a Postgres.")
+            description =
+                    "Keep keys in this lock service: postgres://user@host/database, jdbc:mysql://host/database,"
+                            + " kubernetes:, redis://host?servers=1, cluster://NAME?peers=HOST:PORT, file:///DIR, or the URL of a"
+                            + " lock service in the folder of --drivers. Without --locks or a short form of it, DATABASE_URL names a Postgres.")
     private @Nullable String locks;
 
     @Option(

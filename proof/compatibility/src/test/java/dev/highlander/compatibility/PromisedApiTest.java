@@ -6,6 +6,7 @@ import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.kubernetes.KubernetesLocks;
 import dev.highlander.micrometer.HighlanderMetrics;
 import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.redis.RedisLocks;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.test.AutoConfigureFakeLocks;
 import dev.highlander.testkit.FakeLocks;
@@ -25,6 +26,7 @@ class PromisedApiTest {
                         JdbcLocks.class,
                         ClusterLocks.class,
                         KubernetesLocks.class,
+                        RedisLocks.class,
                         HighlanderMetrics.class,
                         FakeLocks.class,
                         ClusterSingleton.class,

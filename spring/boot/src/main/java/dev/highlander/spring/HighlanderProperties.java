@@ -55,7 +55,9 @@ public record HighlanderProperties(
         /** Tables of the application's database, whatever kind it is. */
         JDBC,
         /** Leases in the namespace of this pod. */
-        KUBERNETES
+        KUBERNETES,
+        /** The Redis or Valkey that spring.data.redis names. */
+        REDIS
     }
 
     /**

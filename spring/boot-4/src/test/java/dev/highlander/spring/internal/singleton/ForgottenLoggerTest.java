@@ -27,6 +27,7 @@ class ForgottenLoggerTest {
                 "services/jdbc",
                 "services/kubernetes",
                 "services/postgres",
+                "services/redis",
                 "spring/boot")) {
             try (Stream<Path> sources = Files.walk(Path.of("../..", module, "src/main/java"))) {
                 for (Path source : sources.filter(Files::isRegularFile).toList()) {

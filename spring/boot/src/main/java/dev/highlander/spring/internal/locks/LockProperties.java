@@ -74,6 +74,11 @@ final class LockProperties {
         return Optional.of(url);
     }
 
+    /** Whether {@code highlander.locks} stands for the {@link #url()}. */
+    boolean isShortForm() {
+        return url == null;
+    }
+
     /** Names the property that gave the {@link #url()}, for messages. */
     String origin() {
         return url == null ? "highlander.locks=" + lowerCase(properties.locks()) : "highlander.url";
@@ -86,6 +91,8 @@ final class LockProperties {
             case "file" -> "highlander.local.directory";
             case "jdbc" -> "highlander.jdbc.schema or highlander.lease";
             case "kubernetes" -> url == null ? "highlander.url" : "highlander.lease";
+            case "redis" ->
+                (url == null ? "spring.data.redis.*, " : "") + "highlander.redis.servers or highlander.lease";
             default -> "highlander.lease";
         };
         return url == null ? own : "highlander.url, or " + own;

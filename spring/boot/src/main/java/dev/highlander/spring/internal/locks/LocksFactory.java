@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.locks;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
+import dev.highlander.redis.RedisLocks;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.LockServices;
 import dev.highlander.spi.WrappingDrivers;
@@ -40,6 +41,7 @@ public final class LocksFactory {
     private final LockProperties lockProperties;
     private final List<ApplicationDatabase> databases;
     private final boolean jobRecords;
+    private final Binder binder;
 
     public LocksFactory(
             HighlanderProperties properties,
@@ -48,19 +50,18 @@ public final class LocksFactory {
             List<ApplicationDatabase> databases) {
         this.properties = properties;
         this.beans = beans;
+        this.binder = Binder.get(environment);
         // The binder leaves an unknown placeholder in place. The environment would throw, and quote the URL with its
         // password.
-        String url =
-                Binder.get(environment).bind("highlander.url", String.class).orElse(null);
+        String url = binder.bind("highlander.url", String.class).orElse(null);
         this.lockProperties = new LockProperties(
                 properties,
                 url,
                 environment.getProperty("highlander.jdbc.schema"),
                 environment.getProperty("spring.application.name"));
         this.databases = databases;
-        this.jobRecords = Binder.get(environment)
-                .bind("highlander.postgres.job-records", Boolean.class)
-                .orElse(false);
+        this.jobRecords =
+                binder.bind("highlander.postgres.job-records", Boolean.class).orElse(false);
     }
 
     private static boolean isPresent(String type) {
@@ -116,10 +117,21 @@ public final class LocksFactory {
             InitializedDatabase.await(beans); // the URL may be that of the application's database
         }
         try {
+            if (provider.name().equals("redis")) {
+                return redis(settings);
+            }
             return services.configure(provider, settings).open(settings);
         } catch (IllegalArgumentException e) {
             throw LockProblems.badService(lockProperties.origin(), lockProperties.namesFor(provider.name()), e);
         }
+    }
+
+    private Locks redis(LockSettings common) {
+        String servers = binder.bind("highlander.redis.servers", String.class).orElse(null);
+        LockSettings settings = servers == null ? common : common.set("servers", servers);
+        return lockProperties.isShortForm()
+                ? new ApplicationRedis(binder).open(settings, beans)
+                : RedisLocks.connect(settings);
     }
 
     /** Lets providers find the application's jars and beans. */

@@ -1,0 +1,75 @@
+package dev.highlander.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.Highlander;
+import dev.highlander.WhenStuck;
+import dev.highlander.embedded.RedisServer;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Node;
+import dev.highlander.redis.RedisLocks;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class RedisTest {
+    /** Returns all that a command prints, on one line. */
+    private static String output(int status, String... words) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, UTF_8);
+        int actual = new Cli(Map.of(), out, out).run(words);
+        assertThat(actual).as(bytes.toString(UTF_8)).isEqualTo(status);
+        return bytes.toString(UTF_8).replaceAll("\\s+", " ").strip();
+    }
+
+    @Test
+    void schema_prints_the_rule_of_the_guide() throws Exception {
+        String rule = output(0, "schema", "--database=redis", "--grant-to=app");
+
+        assertThat(rule).isEqualTo("ACL SETUSER app " + RedisLocks.rights());
+        assertThat(Files.readString(Path.of("../docs/redis.md"))).contains(rule + "\n");
+        assertThat(output(64, "schema", "--database=valkey", "--grant-to=app on"))
+                .contains("is not the name of a user");
+        assertThat(output(64, "schema", "--database=redis", "--lease=5s")).contains("--lease has no meaning");
+    }
+
+    @Test
+    void explain_promises_one_copy_only_if_the_number_of_servers_is_stated() {
+        assertThat(output(0, "explain", "--locks=redis-sentinel://127.0.0.1?master=main&servers=3"))
+                .contains("Never two", "unless 2 of them acknowledge");
+        assertThat(output(0, "explain", "--locks=redis://127.0.0.1")).contains("Two copies are possible", "servers=1");
+    }
+
+    @Test
+    void a_password_on_the_command_line_is_refused() {
+        assertThat(output(64, "explain", "--locks=redis://:s3cret@127.0.0.1"))
+                .contains("Put the URL into HIGHLANDER_LOCKS")
+                .doesNotContain("s3cret");
+    }
+
+    @Test
+    @Tag("thorough")
+    void status_shows_where_a_singleton_runs() throws Exception {
+        assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
+        try (RedisServer server = RedisServer.start();
+                Highlander node = Highlander.connect(LockSettings.of(server.url())
+                        .node(Node.named("web-1"))
+                        .lease(Lease.of(Duration.ofSeconds(8))))) {
+            var unused = node.whenStuck(WhenStuck.REPORT).run("relay", term -> Thread.sleep(Long.MAX_VALUE));
+
+            await().atMost(Duration.ofSeconds(90))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .untilAsserted(() -> assertThat(output(0, "status", "--locks=" + server.url()))
+                            .contains("relay held web-1"));
+        }
+    }
+}
