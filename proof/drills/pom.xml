@@ -40,6 +40,19 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
+    <!-- A node finds these by its URL. -->
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-kubernetes</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-redis</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- The sweep also runs on tables. -->
     <dependency>
       <groupId>dev.highlander</groupId>

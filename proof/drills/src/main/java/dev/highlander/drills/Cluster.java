@@ -30,8 +30,7 @@ public final class Cluster implements AutoCloseable {
 
     private static final long COMMAND_PERIOD = 40;
 
-    private final Servers servers;
-    private final String database;
+    private final Site site;
     private final Setup setup;
     private final Listener listener;
     private final Watch watch;
@@ -69,9 +68,8 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private Cluster(Servers servers, Setup setup, Listener listener) {
-        this.servers = servers;
-        this.database = servers.primary().newDatabase();
+    private Cluster(Site site, Setup setup, Listener listener) {
+        this.site = site;
         this.setup = setup;
         this.listener = listener;
         this.watch = new Watch(listener);
@@ -81,9 +79,7 @@ public final class Cluster implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         for (int number = 1; number <= SIZE; number++) {
-            List<SilentProxy> wires = servers.all().stream()
-                    .map(server -> new SilentProxy(server.port()))
-                    .toList();
+            List<SilentProxy> wires = site.newWires();
             places.add(new Place(number, wires, start("node-" + number, wires)));
         }
     }
@@ -103,18 +99,17 @@ public final class Cluster implements AutoCloseable {
         return start(Servers.of(server), setup, listener);
     }
 
-    /** Three nodes of any kind, which know each of the servers and look for the primary among them. */
-    public static Cluster start(Servers servers, Setup setup, Listener listener) {
-        return new Cluster(servers, setup, listener);
+    /** Three nodes of any kind, on any lock service. */
+    public static Cluster start(Site site, Setup setup, Listener listener) {
+        return new Cluster(site, setup, listener);
     }
 
     private NodeProcess start(String name, List<SilentProxy> wires) {
-        String url = servers.url(database, wires.stream().map(SilentProxy::port).toList());
         NodeProcess node = NodeProcess.start(
                 setup.main,
                 new NodeArguments(
                         name,
-                        url,
+                        site.url(wires.stream().map(SilentProxy::port).toList()),
                         setup.directory.resolve(name + ".log"),
                         setup.lease,
                         1,
@@ -128,16 +123,8 @@ public final class Cluster implements AutoCloseable {
         return node;
     }
 
-    PostgresServer server() {
-        return servers.primary();
-    }
-
-    Servers servers() {
-        return servers;
-    }
-
-    String database() {
-        return database;
+    Site site() {
+        return site;
     }
 
     Lease lease() {

@@ -6,12 +6,10 @@ import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.drills.judge.Marker.What;
-import dev.highlander.embedded.Shutdown;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 
@@ -27,6 +25,7 @@ public final class Drill {
     private final boolean successorMeetsPredecessor;
     private final long calm;
     private final long aftermath;
+    private final Map<Fault, Integer> strikes = new EnumMap<>(Fault.class);
 
     private Drill(Cluster cluster, Random random, boolean successorMeetsPredecessor, long calm, long aftermath) {
         this.cluster = cluster;
@@ -82,11 +81,11 @@ public final class Drill {
 
     /** What has to have happened before. */
     private void prepare(Fault fault) throws InterruptedException {
-        if (fault == Fault.PROMOTION_LOST_TAIL) {
+        if (fault == Fault.PROMOTION_LOST_TAIL || fault == Fault.OLD_DUMP) {
             NodeProcess before = cluster.awaitCalm(Cluster.START_LIMIT);
-            cluster.servers().cutReplication();
+            cluster.site().fallBehind();
             long now = MachineClock.nanos();
-            before.order(Orders.YIELD); // a term ends and another begins, of which the standby does not hear
+            before.order(Orders.YIELD); // a term ends and another begins, which the kept data lack
             cluster.watch()
                     .await(
                             "another term begins",
@@ -133,32 +132,12 @@ public final class Drill {
             case SILENCE -> cutOff(fault, victim, true, true, at);
             case SILENCE_TO_SERVER -> cutOff(fault, victim, true, false, at);
             case SILENCE_FROM_SERVER -> cutOff(fault, victim, false, true, at);
-            case TERMINATE_BACKEND -> {
-                terminateBackend(victim);
+            case DELETE_KEY, DELETE_RUN, DELETE_ALL, EDIT_KEY, EDIT_RUN, EDIT_ALL, FLUSH, OLD_DUMP ->
+                changeRecords(fault, victim, at);
+            case TERMINATE_BACKEND, RESTART_FAST, RESTART_IMMEDIATE, CRASH, PROMOTION, PROMOTION_LOST_TAIL, SPLIT -> {
+                strikeSite(fault, victim);
                 awaitTakeover(fault, at);
-            }
-            case RESTART_FAST -> {
-                cluster.server().restart(Shutdown.FAST);
-                awaitTakeover(fault, at);
-            }
-            case RESTART_IMMEDIATE -> {
-                cluster.server().restart(Shutdown.IMMEDIATE);
-                awaitTakeover(fault, at);
-            }
-            case CRASH -> {
-                cluster.server().crash();
-                cluster.server().startAgain();
-                awaitTakeover(fault, at);
-            }
-            case PROMOTION -> {
-                cluster.servers().promote();
-                awaitTakeover(fault, at);
-                cluster.servers().mend();
-            }
-            case PROMOTION_LOST_TAIL -> {
-                cluster.servers().promoteAfterCrash();
-                awaitTakeover(fault, at);
-                cluster.servers().mend();
+                cluster.site().repair(fault);
             }
         }
     }
@@ -206,7 +185,7 @@ public final class Drill {
     private void forgeDeath(NodeProcess victim, long at) throws InterruptedException {
         List<SilentProxy> wires = cluster.wires(victim);
         wires.forEach(wire -> wire.silence(true, true));
-        terminateBackend(victim);
+        strikeSite(Fault.TERMINATE_BACKEND, victim);
         Forger forger = Forger.against(victim.name());
         try {
             awaitTakeover(Fault.FORGED_DEATH, at);
@@ -221,20 +200,30 @@ public final class Drill {
         cluster.replace(victim, Fault.FORGED_DEATH);
     }
 
-    private void terminateBackend(NodeProcess victim) {
-        try (Connection connection = cluster.server().connect(cluster.database());
-                PreparedStatement statement = connection.prepareStatement("select pg_terminate_backend(pid)"
-                        + " from pg_stat_activity where datname = current_database() and application_name = ?"
-                        + " and pid in (select pid from pg_locks where locktype = 'advisory' and granted)")) {
-            statement.setString(1, victim.name());
-            try (var result = statement.executeQuery()) {
-                if (!result.next() || !result.getBoolean(1)) {
-                    throw new DrillException("No backend of " + victim.name() + " holds a lock.");
-                }
-            }
-        } catch (SQLException e) {
-            throw new DrillException("The backend of " + victim.name() + " was not terminated.", e);
+    private void strikeSite(Fault fault, NodeProcess victim) throws InterruptedException {
+        cluster.site().strike(fault, victim.name(), cluster.wires(victim));
+    }
+
+    /**
+     * A holder that sees its records change stops at once, which would hide a successor that starts too early. So every other time,
+     * the holder is cut off first, and works on until its lease ends.
+     */
+    private void changeRecords(Fault fault, NodeProcess victim, long at) throws InterruptedException {
+        boolean isUnseen = strikes.merge(fault, 1, Integer::sum) % 2 == 1;
+        List<SilentProxy> wires = cluster.wires(victim);
+        wires.forEach(wire -> wire.silence(isUnseen, isUnseen));
+        strikeSite(fault, victim);
+        if (isUnseen || fault != Fault.EDIT_RUN) {
+            awaitTakeover(fault, at);
+        } else { // the next heartbeat may overwrite the edit
+            MachineClock.until(at + cluster.lease().settle());
         }
+        if (isUnseen) {
+            aftermath();
+            cluster.mark(What.HEALED, victim, fault);
+            wires.forEach(SilentProxy::heal);
+        }
+        aftermath();
     }
 
     private void awaitTakeover(Fault fault, long at) throws InterruptedException {

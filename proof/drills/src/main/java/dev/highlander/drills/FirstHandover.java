@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the first handover in the life of two JVMs. Most JVMs have no second one.
@@ -51,8 +52,19 @@ public final class FirstHandover implements AutoCloseable {
      * @param end how the first node ends
      * @param byHand whether others are compared with it, if their first node ends in the same way
      * @param onServer whether its nodes get the URL of a database of their own; else each gets two addresses, its own one first
+     * @param url replaces both, if the nodes use a lock service that the caller has started
      */
-    public record Way(String title, Program program, End end, boolean byHand, boolean onServer) {}
+    public record Way(
+            String title,
+            Program program,
+            End end,
+            boolean byHand,
+            boolean onServer,
+            @Nullable String url) {
+        public Way(String title, Program program, End end, boolean byHand, boolean onServer) {
+            this(title, program, end, byHand, onServer, null);
+        }
+    }
 
     /** A part of the time from the last line of the old child to the first line of the new one. */
     private enum Stage {
@@ -121,7 +133,7 @@ public final class FirstHandover implements AutoCloseable {
         List<NodeProcess> firsts = new ArrayList<>();
         for (int i = 0; i < order.size(); i++) {
             Way way = order.get(i).way;
-            places.add(way.onServer ? onServer() : addresses());
+            places.add(way.url != null ? List.of(way.url, way.url) : way.onServer ? onServer() : addresses());
             firsts.add(start(way, name + "-" + i + "-first", places.get(i).get(0)));
         }
         List<Pair> pairs = new ArrayList<>();

@@ -1,22 +1,29 @@
 package dev.highlander.drills;
 
+import dev.highlander.drills.fault.Fault;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A server, or a primary and its standby, which change places when the standby is promoted. Used by one thread. */
-public final class Servers implements AutoCloseable {
+/** A new database on a Postgres server, or on a primary and its standby, which change places when the standby is promoted. */
+public final class Servers implements Site {
     private final List<PostgresServer> all;
+    private final String database;
     private PostgresServer primary;
 
     private Servers(List<PostgresServer> all) {
         this.all = all;
         this.primary = all.get(0);
+        this.database = primary.newDatabase();
     }
 
     /** One alone. */
-    static Servers of(PostgresServer server) {
+    public static Servers of(PostgresServer server) {
         return new Servers(List.of(server));
     }
 
@@ -32,14 +39,6 @@ public final class Servers implements AutoCloseable {
         }
     }
 
-    PostgresServer primary() {
-        return primary;
-    }
-
-    List<PostgresServer> all() {
-        return all;
-    }
-
     private PostgresServer standby() {
         return all.stream()
                 .filter(server -> server != primary)
@@ -47,29 +46,61 @@ public final class Servers implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("There is no standby."));
     }
 
-    /** The URL of a database for a node that reaches each server by a port of its own, in the order of {@link #all}. */
-    String url(String database, List<Integer> ports) {
-        String direct = primary.url(database);
+    @Override
+    public List<Integer> ports() {
+        return all.stream().map(PostgresServer::port).toList();
+    }
+
+    /** The URL names each of the servers, and the node looks for the primary among them. */
+    @Override
+    public String url(List<Integer> ports) {
         String hosts = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-        return direct.replace("127.0.0.1:" + primary.port() + "/", hosts + "/");
+        return primary.url(database).replace("127.0.0.1:" + primary.port() + "/", hosts + "/");
     }
 
     /** From now on the standby misses what is written. */
-    void cutReplication() {
+    @Override
+    public void fallBehind() {
         standby().setting("primary_conninfo", "");
     }
 
-    /** Ends the primary and promotes the standby, with all that was written. */
-    void promote() {
-        standby().awaitReplayOf(primary);
-        primary.stop(Shutdown.FAST);
-        changePlaces();
+    @Override
+    public void strike(Fault fault, String holder, List<SilentProxy> wires) {
+        switch (fault) {
+            case TERMINATE_BACKEND -> terminateBackend(holder);
+            case RESTART_FAST -> primary.restart(Shutdown.FAST);
+            case RESTART_IMMEDIATE -> primary.restart(Shutdown.IMMEDIATE);
+            case CRASH -> {
+                primary.crash();
+                primary.startAgain();
+            }
+            case PROMOTION -> {
+                standby().awaitReplayOf(primary);
+                primary.stop(Shutdown.FAST);
+                changePlaces();
+            }
+            case PROMOTION_LOST_TAIL -> {
+                primary.crash();
+                changePlaces();
+            }
+            default -> throw new IllegalArgumentException("Postgres has no drill for this: " + fault);
+        }
     }
 
-    /** Kills the primary and promotes the standby, whatever that misses. */
-    void promoteAfterCrash() {
-        primary.crash();
-        changePlaces();
+    private void terminateBackend(String holder) {
+        try (Connection connection = primary.connect(database);
+                PreparedStatement statement = connection.prepareStatement("select pg_terminate_backend(pid)"
+                        + " from pg_stat_activity where datname = current_database() and application_name = ?"
+                        + " and pid in (select pid from pg_locks where locktype = 'advisory' and granted)")) {
+            statement.setString(1, holder);
+            try (var result = statement.executeQuery()) {
+                if (!result.next() || !result.getBoolean(1)) {
+                    throw new DrillException("No backend of " + holder + " holds a lock.");
+                }
+            }
+        } catch (SQLException e) {
+            throw new DrillException("The backend of " + holder + " was not terminated.", e);
+        }
     }
 
     private void changePlaces() {
@@ -79,8 +110,11 @@ public final class Servers implements AutoCloseable {
     }
 
     /** Makes a new standby of what was the primary. */
-    void mend() {
-        standby().follow(primary);
+    @Override
+    public void repair(Fault fault) {
+        if (fault == Fault.PROMOTION || fault == Fault.PROMOTION_LOST_TAIL) {
+            standby().follow(primary);
+        }
     }
 
     @Override

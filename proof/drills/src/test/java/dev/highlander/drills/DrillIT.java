@@ -93,7 +93,7 @@ class DrillIT {
 
         Verdict verdict = run("Faults on " + what, DrillNode.class, mode, faults);
 
-        assertNeverTwo(verdict, faults);
+        Drills.assertNeverTwo(verdict, faults);
         BoundsKept kept = BoundsKept.of(verdict, PostgresLocks.guarantee(DatabaseUrl.parse(URL), Drills.LEASE));
         System.out.println(kept);
         assertThat(kept.checked()).contains(Mishap.CRASH, Mishap.HANG, Mishap.PARTITION);
@@ -124,7 +124,7 @@ class DrillIT {
                         + seed,
                 verdict));
 
-        assertNeverTwo(verdict, faults);
+        Drills.assertNeverTwo(verdict, faults);
     }
 
     private static Stream<Boolean> withAndWithoutLedger() {
@@ -139,7 +139,7 @@ class DrillIT {
 
         Verdict verdict = run("Faults on a command", DrillNode.class, Mode.COMMAND, faults);
 
-        assertNeverTwo(verdict, faults);
+        Drills.assertNeverTwo(verdict, faults);
     }
 
     /** What the silence of the judge above is worth. */
@@ -176,16 +176,5 @@ class DrillIT {
         }
         System.out.println(Report.of(title + ", lease " + lease.length().toSeconds() + " s, seed " + seed, verdict));
         return verdict;
-    }
-
-    private static void assertNeverTwo(Verdict verdict, List<Fault> faults) {
-        Drills.assertHit(verdict, faults);
-        assertThat(verdict.overlaps()).as("overlaps").isEmpty();
-        assertThat(verdict.stale()).as("stale lines").isEmpty();
-        assertThat(verdict.outOfOrder()).as("tokens out of order").isEmpty();
-        assertThat(verdict.takeovers())
-                .filteredOn(takeover -> takeover.fault() != FREEZE_SHORT)
-                .as("every fault but the short freeze is followed by a takeover")
-                .allMatch(takeover -> takeover.took().isPresent());
     }
 }

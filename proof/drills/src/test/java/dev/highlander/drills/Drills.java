@@ -44,6 +44,17 @@ final class Drills {
         }
     }
 
+    static void assertNeverTwo(Verdict verdict, List<Fault> faults) {
+        assertThat(verdict.overlaps()).as("overlaps").isEmpty();
+        assertThat(verdict.stale()).as("stale lines").isEmpty();
+        assertThat(verdict.outOfOrder()).as("tokens out of order").isEmpty();
+        assertHit(verdict, faults);
+        assertThat(verdict.takeovers())
+                .filteredOn(takeover -> takeover.fault() != Fault.FREEZE_SHORT && takeover.fault() != Fault.EDIT_RUN)
+                .as("a takeover follows each fault that a child can't survive")
+                .allMatch(takeover -> takeover.took().isPresent());
+    }
+
     static void assertHit(Verdict verdict, List<Fault> faults) {
         Map<Fault, Long> wanted = new EnumMap<>(Fault.class);
         faults.forEach(fault -> wanted.merge(fault, 1L, Long::sum));

@@ -24,7 +24,16 @@ public enum Fault {
     RESTART_IMMEDIATE("server restart, immediate"),
     CRASH("server crash (SIGKILL)"),
     PROMOTION("standby promoted, nothing lost"),
-    PROMOTION_LOST_TAIL("standby promoted that misses a term");
+    PROMOTION_LOST_TAIL("standby promoted that misses a term"),
+    SPLIT("primary cut off together with the node, replica promoted"),
+    DELETE_KEY("Lease of the key deleted"),
+    DELETE_RUN("Lease of the node's run deleted"),
+    DELETE_ALL("all Leases deleted"),
+    EDIT_KEY("Lease of the key edited to look free"),
+    EDIT_RUN("Lease of the node's run edited to look over"),
+    EDIT_ALL("all Leases edited likewise"),
+    FLUSH("FLUSHALL"),
+    OLD_DUMP("server restart from a dump that misses a term");
 
     private final String text;
 

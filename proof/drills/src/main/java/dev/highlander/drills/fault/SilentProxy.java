@@ -1,5 +1,7 @@
 package dev.highlander.drills.fault;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,8 +11,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -19,8 +24,16 @@ import java.util.concurrent.locks.ReentrantLock;
  * then what was sent meanwhile arrives after all, as it would from a network that had held it back.
  */
 public final class SilentProxy implements AutoCloseable {
+    /** Reused, because a busy machine takes so long to start a thread that a node gives its new connection up. */
+    private static final Executor THREADS = Executors.newCachedThreadPool(work -> {
+        Thread thread = new Thread(work, "wire");
+        thread.setDaemon(true);
+        return thread;
+    });
+
     private final ServerSocket listener;
     private final int target;
+    private final Map<Integer, Integer> translated;
     private final Gate toServer = new Gate();
     private final Gate fromServer = new Gate();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -28,18 +41,29 @@ public final class SilentProxy implements AutoCloseable {
 
     /** To that port of this machine. */
     public SilentProxy(int target) {
+        this(target, Map.of());
+    }
+
+    /** The same, but the server's answers name other ports, as behind a NAT. All these ports need the same number of digits. */
+    public SilentProxy(int target, Map<Integer, Integer> translated) {
         this.target = target;
+        this.translated = Map.copyOf(translated);
         try {
             listener = new ServerSocket();
             listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        fork("accept", this::accept);
+        THREADS.execute(this::accept);
     }
 
     public int port() {
         return listener.getLocalPort();
+    }
+
+    /** The port of the server. */
+    public int target() {
+        return target;
     }
 
     /** The ports from which the server sees the open connections come. */
@@ -69,7 +93,7 @@ public final class SilentProxy implements AutoCloseable {
                 return;
             }
             open.add(client);
-            fork("connect", () -> connect(client));
+            THREADS.execute(() -> connect(client));
         }
     }
 
@@ -80,8 +104,8 @@ public final class SilentProxy implements AutoCloseable {
             open.add(server);
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
-            fork("to-server", () -> pump(client, server, toServer));
-            fork("from-server", () -> pump(server, client, fromServer));
+            THREADS.execute(() -> pump(client, server, toServer));
+            THREADS.execute(() -> pump(server, client, fromServer));
         } catch (IOException e) {
             close(client);
         }
@@ -95,7 +119,7 @@ public final class SilentProxy implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
                 gate.pass();
-                out.write(buffer, 0, n);
+                out.write(gate == fromServer ? translate(buffer, n) : buffer, 0, n);
             }
             gate.pass();
             to.shutdownOutput();
@@ -108,6 +132,18 @@ public final class SilentProxy implements AutoCloseable {
             close(to);
             close(from);
         }
+    }
+
+    private byte[] translate(byte[] bytes, int length) {
+        if (translated.isEmpty()) {
+            return bytes;
+        }
+        String text = new String(bytes, 0, length, ISO_8859_1);
+        for (Map.Entry<Integer, Integer> port : translated.entrySet()) {
+            text = text.replaceAll(
+                    "\\b" + port.getKey() + "\\b", port.getValue().toString());
+        }
+        return text.getBytes(ISO_8859_1);
     }
 
     private void close(Socket socket) {
@@ -129,12 +165,6 @@ public final class SilentProxy implements AutoCloseable {
         }
         heal();
         Set.copyOf(open).forEach(this::close);
-    }
-
-    private static void fork(String name, Runnable work) {
-        Thread thread = new Thread(work, "wire-" + name);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     /** Where bytes wait while a direction is silent. */

@@ -1,0 +1,110 @@
+package dev.highlander.drills;
+
+import dev.highlander.drills.fault.Fault;
+import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.embedded.RedisServer;
+import dev.highlander.embedded.SentinelGroup;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Three Redis servers and three Sentinels. Servers and Sentinels reach each server by one shared wire. A node has wires of its own, first
+ * to the Sentinels and then to the servers.
+ */
+public final class SentinelSite implements Site {
+    /** By the port of the server. */
+    private final Map<Integer, SilentProxy> shared = new HashMap<>();
+
+    private final List<List<SilentProxy>> nodes = new ArrayList<>();
+    private final UnaryOperator<String> editUrl;
+    private final SentinelGroup group;
+    private @Nullable RedisServer deposed;
+
+    /** Starts the servers. {@code editUrl} may change the settings of the nodes. */
+    public SentinelSite(UnaryOperator<String> editUrl) {
+        this.editUrl = editUrl;
+        group = SentinelGroup.start(
+                port -> shared.computeIfAbsent(port, SilentProxy::new).port());
+    }
+
+    /** The Sentinels name the shared wires. A node that followed them could not be cut off, so its wires name its own. */
+    @Override
+    public List<SilentProxy> newWires() {
+        Map<Integer, Integer> own = new HashMap<>();
+        List<SilentProxy> toServers = new ArrayList<>();
+        for (RedisServer server : group.servers()) {
+            SilentProxy wire = new SilentProxy(server.port());
+            toServers.add(wire);
+            own.put(group.announcedPort(server), wire.port());
+        }
+        List<SilentProxy> wires = new ArrayList<>();
+        group.sentinels().forEach(sentinel -> wires.add(new SilentProxy(sentinel.port(), own)));
+        wires.addAll(toServers);
+        nodes.add(wires);
+        return wires;
+    }
+
+    @Override
+    public List<Integer> ports() {
+        return Stream.concat(group.sentinels().stream(), group.servers().stream())
+                .map(RedisServer::port)
+                .toList();
+    }
+
+    @Override
+    public String url(List<Integer> ports) {
+        return editUrl.apply(group.url(ports.subList(0, group.sentinels().size())));
+    }
+
+    @Override
+    public void strike(Fault fault, String holder, List<SilentProxy> wires) {
+        RedisServer primary = group.primary();
+        if (fault == Fault.FLUSH) {
+            primary.command("FLUSHALL");
+            return;
+        }
+        switch (fault) {
+            case SPLIT -> split(primary.port(), wires);
+            case CRASH -> primary.crash();
+            default -> throw new IllegalArgumentException("Sentinel has no drill for this: " + fault);
+        }
+        deposed = primary;
+        group.awaitFailover(primary);
+    }
+
+    /** The holder and the primary reach only each other. */
+    private void split(int primary, List<SilentProxy> holder) {
+        shared.values().stream().filter(wire -> wire.target() == primary).forEach(wire -> wire.silence(true, true));
+        for (List<SilentProxy> node : nodes) {
+            for (SilentProxy wire : node) {
+                boolean crosses = node.equals(holder) != (wire.target() == primary);
+                wire.silence(crosses, crosses);
+            }
+        }
+    }
+
+    /** The old primary comes back as a primary, and stays one until the Sentinels notice it. */
+    @Override
+    public void repair(Fault fault) throws InterruptedException {
+        if (fault == Fault.CRASH && deposed != null) {
+            deposed.startAgain();
+        }
+        shared.values().forEach(SilentProxy::heal);
+        nodes.forEach(wires -> wires.forEach(SilentProxy::heal));
+        group.awaitWhole();
+        // A replica that attaches stops the child. The next fault must not be blamed for that.
+        MachineClock.until(MachineClock.nanos() + MachineClock.millis(1000));
+    }
+
+    @Override
+    public void close() {
+        group.close();
+        shared.values().forEach(SilentProxy::close);
+    }
+}

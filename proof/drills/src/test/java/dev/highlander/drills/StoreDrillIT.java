@@ -1,0 +1,154 @@
+package dev.highlander.drills;
+
+import static dev.highlander.drills.fault.Fault.CRASH;
+import static dev.highlander.drills.fault.Fault.DELETE_ALL;
+import static dev.highlander.drills.fault.Fault.DELETE_KEY;
+import static dev.highlander.drills.fault.Fault.DELETE_RUN;
+import static dev.highlander.drills.fault.Fault.EDIT_ALL;
+import static dev.highlander.drills.fault.Fault.EDIT_KEY;
+import static dev.highlander.drills.fault.Fault.EDIT_RUN;
+import static dev.highlander.drills.fault.Fault.FLUSH;
+import static dev.highlander.drills.fault.Fault.FREEZE_AND_SIGKILL;
+import static dev.highlander.drills.fault.Fault.FREEZE_NODE;
+import static dev.highlander.drills.fault.Fault.FREEZE_SHORT;
+import static dev.highlander.drills.fault.Fault.OLD_DUMP;
+import static dev.highlander.drills.fault.Fault.SIGKILL;
+import static dev.highlander.drills.fault.Fault.SIGTERM;
+import static dev.highlander.drills.fault.Fault.SILENCE;
+import static dev.highlander.drills.fault.Fault.SILENCE_FROM_SERVER;
+import static dev.highlander.drills.fault.Fault.SILENCE_TO_SERVER;
+import static dev.highlander.drills.fault.Fault.SPLIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.drills.NodeArguments.Mode;
+import dev.highlander.drills.fault.Fault;
+import dev.highlander.drills.judge.Report;
+import dev.highlander.drills.judge.Verdict;
+import dev.highlander.embedded.KubernetesServer;
+import dev.highlander.embedded.RedisServer;
+import dev.highlander.lock.Lease;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.function.Executable;
+
+/** The faults of {@link DrillIT} on Kubernetes and Redis, and the loss of their records. The set-ups run side by side. */
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+class StoreDrillIT {
+    private static final int FAULTS = Integer.getInteger("drills.faults", 150);
+    private static final Lease LEASE = Lease.of(Duration.ofSeconds(Long.getLong("drills.lease", 2)));
+
+    private static final List<Fault> OF_NODES = List.of(
+            SIGTERM,
+            SIGKILL,
+            FREEZE_AND_SIGKILL,
+            FREEZE_NODE,
+            FREEZE_SHORT,
+            SILENCE,
+            SILENCE_TO_SERVER,
+            SILENCE_FROM_SERVER);
+
+    private enum SetUp {
+        KUBERNETES,
+        REDIS,
+        SENTINEL;
+
+        Site start() {
+            return switch (this) {
+                case KUBERNETES -> new KubernetesSite(KubernetesServer.VERBS);
+                case REDIS -> new RedisSite();
+                case SENTINEL -> new SentinelSite(url -> url);
+            };
+        }
+
+        /** A round has these seven faults, and the eight of nodes. */
+        List<Fault> faults() {
+            return switch (this) {
+                case KUBERNETES -> List.of(DELETE_KEY, DELETE_RUN, DELETE_ALL, EDIT_KEY, EDIT_RUN, EDIT_ALL, CRASH);
+                case REDIS -> List.of(FLUSH, FLUSH, FLUSH, OLD_DUMP, OLD_DUMP, OLD_DUMP, OLD_DUMP);
+                case SENTINEL -> List.of(SPLIT, SPLIT, CRASH, FLUSH, FLUSH, SIGTERM, SIGTERM);
+            };
+        }
+
+        void assumeInstalled() {
+            if (this == KUBERNETES) {
+                Optional<String> missing = KubernetesServer.missing();
+                assumeTrue(missing.isEmpty(), missing::get);
+            } else {
+                assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
+            }
+        }
+
+        boolean isWanted() {
+            return List.of(System.getProperty("drills.service", toString()).split(",", -1))
+                    .contains(toString());
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final long seed = Drills.seed();
+
+    @Test
+    void no_fault_makes_two_run_and_the_key_runs_again_after_each() {
+        List<SetUp> setUps = Stream.of(SetUp.values()).filter(SetUp::isWanted).toList();
+        assumeTrue(!setUps.isEmpty(), "-Ddrills.service names another");
+        setUps.forEach(SetUp::assumeInstalled);
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            List<Executable> checks = new ArrayList<>();
+            for (SetUp setUp : setUps) {
+                List<Fault> round = new ArrayList<>(OF_NODES);
+                round.addAll(setUp.faults());
+                List<Fault> faults = Fault.each((FAULTS + round.size() - 1) / round.size(), seed, round);
+                Future<Verdict> verdict = threads.submit(() -> run(setUp.toString(), setUp.start(), faults));
+                checks.add(() -> Drills.assertNeverTwo(verdict.get(), faults));
+            }
+            assertAll(checks);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Shows that the drill can fail: nodes that do not know the number of servers wait for no replica. */
+    @Test
+    void the_judge_sees_two_copies_when_a_split_meets_nodes_that_wait_for_no_majority() throws InterruptedException {
+        assumeTrue(SetUp.SENTINEL.isWanted(), "-Ddrills.service names another");
+        SetUp.SENTINEL.assumeInstalled();
+
+        Verdict verdict = run("no-majority", new SentinelSite(url -> url.replace("&servers=3", "")), List.of(SPLIT));
+
+        assertThat(verdict.overlapsAfter(SPLIT)).isNotEmpty();
+    }
+
+    /** Each fault waits until one copy runs, and so does the end of the drill. */
+    private Verdict run(String title, Site site, List<Fault> faults) throws InterruptedException {
+        Path logs = Drills.logs(title);
+        Cluster.Setup setup = new Cluster.Setup(UrlNode.class, Mode.CAREFUL_TASK, LEASE, logs);
+        System.out.println("Faults on " + title + ": seed " + seed + ", logs in " + logs);
+        try (site;
+                Cluster cluster = Cluster.start(site, setup, Listener.none())) {
+            try {
+                Drill.on(cluster, seed).run(faults);
+            } finally { // a drill that got stuck still shows whether two ran
+                String heading = title + ", lease " + LEASE.length().toSeconds() + " s, seed " + seed;
+                System.out.println(Report.of(heading, cluster.verdict()));
+            }
+            return cluster.verdict();
+        }
+    }
+}
