@@ -4,9 +4,9 @@ import dev.highlander.drills.Cluster;
 import dev.highlander.drills.Drill;
 import dev.highlander.drills.DrillException;
 import dev.highlander.drills.Listener;
+import dev.highlander.drills.Site;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Verdict;
-import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,26 +42,26 @@ final class Comparison {
     static Map<Rival, Verdict> run(List<Rival> rivals, List<Fault> kinds, int rounds, long seed, Path logs)
             throws InterruptedException {
         Map<Rival, Verdict> verdicts = new EnumMap<>(Rival.class);
-        try (PostgresServer server = PostgresServer.start(18)) {
-            for (Rival rival : rivals) {
-                System.err.println("highlander bench: " + rival);
-                List<Fault> faults = Fault.each(
-                        rounds, seed, kinds.stream().filter(rival::meets).toList());
-                verdicts.put(rival, run(rival, faults, seed, server, logs.resolve(rival.name())));
+        for (Rival rival : rivals) {
+            System.err.println("highlander bench: " + rival);
+            List<Fault> faults =
+                    Fault.each(rounds, seed, kinds.stream().filter(rival::meets).toList());
+            try (Site site = rival.server.start()) {
+                verdicts.put(rival, run(rival, faults, seed, site, logs.resolve(rival.name())));
             }
         }
         return verdicts;
     }
 
-    private static Verdict run(Rival rival, List<Fault> faults, long seed, PostgresServer server, Path logs)
+    private static Verdict run(Rival rival, List<Fault> faults, long seed, Site site, Path logs)
             throws InterruptedException {
         if (rival != Rival.CURATOR) {
-            return compete(rival, faults, seed, server, logs);
+            return compete(rival, faults, seed, site, logs);
         }
         try (TestingServer zooKeeper = zooKeeper()) {
             Files.createDirectories(logs);
             Files.writeString(logs.resolve(CuratorNode.ADDRESS), zooKeeper.getConnectString());
-            return compete(rival, faults, seed, server, logs);
+            return compete(rival, faults, seed, site, logs);
         } catch (IOException e) {
             throw new UncheckedIOException("ZooKeeper was not started or stopped.", e);
         }
@@ -76,10 +76,10 @@ final class Comparison {
         }
     }
 
-    private static Verdict compete(Rival rival, List<Fault> faults, long seed, PostgresServer server, Path logs)
+    private static Verdict compete(Rival rival, List<Fault> faults, long seed, Site site, Path logs)
             throws InterruptedException {
         Cluster.Setup setup = new Cluster.Setup(rival.node, rival.mode(), LEASE, logs);
-        try (Cluster cluster = Cluster.start(server, setup, Listener.none())) {
+        try (Cluster cluster = Cluster.start(site, setup, Listener.none())) {
             Drill drill = rival.mayWorkOn() ? Drill.onNaive(cluster, seed).watchingFor(LOOK) : Drill.on(cluster, seed);
             drill.afterCalmOf(CALM).run(faults);
             return cluster.verdict();

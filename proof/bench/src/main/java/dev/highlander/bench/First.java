@@ -7,16 +7,21 @@ import dev.highlander.drills.FirstHandover.Way;
 import dev.highlander.drills.NaiveNode;
 import dev.highlander.drills.NodeArguments.Mode;
 import dev.highlander.drills.Program;
+import dev.highlander.drills.Site;
+import dev.highlander.drills.UrlNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Compares the first handover of Highlander's lock services with that of a lock that is written by hand. */
 final class First {
     private static final Program BY_HAND = new Program.OfClass(NaiveNode.class, Mode.TASK, 96, false);
     private static final Program ON_POSTGRES = new Program.OfClass(DrillNode.class, Mode.TASK, 96, true);
     private static final Program LISTENING = new Program.OfClass(DrillNode.class, Mode.LISTENING_TASK, 96, true);
+    private static final Program BY_URL = new Program.OfClass(UrlNode.class, Mode.TASK, 96, true);
     private static final Program IN_CLUSTER = new Program.OfClass(ClusterNode.class, Mode.TASK, 96, true);
 
     /** The launcher of a checkout tells where it is. */
@@ -54,13 +59,26 @@ final class First {
 
     /** Measures each way that many times, or only the ways whose title contains one of {@code words}, and prints a table. */
     static void run(int times, List<String> words) throws IOException, InterruptedException {
-        List<Way> wanted = ways().stream()
-                .filter(way -> words.isEmpty() || words.stream().anyMatch(way.title()::contains))
-                .toList();
+        Predicate<String> isWanted = title -> words.isEmpty() || words.stream().anyMatch(title::contains);
+        List<Way> wanted = new ArrayList<>(ways());
+        wanted.removeIf(way -> !isWanted.test(way.title()));
         if (wanted.stream().anyMatch(way -> way.program() instanceof Program.OfCommand)) {
             prepareCommand();
         }
         Path logs = Files.createTempDirectory("highlander-bench-");
-        System.out.print(FirstHandover.run(wanted, times, logs));
+        List<Site> sites = new ArrayList<>();
+        try {
+            for (Rival store : List.of(Rival.ON_KUBERNETES, Rival.ON_REDIS)) {
+                String title = store.title + ", clean stop";
+                if (isWanted.test(title) && store.server.canMeasure(title)) {
+                    Site site = store.server.start();
+                    sites.add(site);
+                    wanted.add(new Way(title, BY_URL, End.STOP, false, false, site.url(site.ports())));
+                }
+            }
+            System.out.print(FirstHandover.run(wanted, times, logs));
+        } finally {
+            sites.forEach(Site::close);
+        }
     }
 }

@@ -3,7 +3,10 @@ package dev.highlander.bench;
 import dev.highlander.drills.DrillNode;
 import dev.highlander.drills.NaiveNode;
 import dev.highlander.drills.NodeArguments;
+import dev.highlander.drills.UrlNode;
 import dev.highlander.drills.fault.Fault;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** A way to run one of something. */
 enum Rival {
@@ -13,18 +16,39 @@ enum Rival {
     SPRING("Spring leader election", SpringLeaderNode.class),
     SHEDLOCK("ShedLock", ShedLockNode.class),
     CURATOR("Curator on ZooKeeper", CuratorNode.class),
-    PEKKO("Pekko's cluster singleton", PekkoNode.class);
+    PEKKO("Pekko's cluster singleton", PekkoNode.class),
+    ON_KUBERNETES("**Highlander** on Kubernetes", UrlNode.class, Server.KUBERNETES),
+    FABRIC8("fabric8's elector on Kubernetes", Fabric8Node.class, Server.KUBERNETES),
+    ON_REDIS("**Highlander** on Redis", UrlNode.class, Server.REDIS),
+    SPRING_REDIS("Spring leader election on Redis", SpringRedisNode.class, Server.REDIS);
 
     final String title;
     final Class<?> node;
+    final Server server;
 
     Rival(String title, Class<?> node) {
-        this.title = title;
-        this.node = node;
+        this(title, node, Server.POSTGRES);
     }
 
-    /** Those that are no faults of Postgres or of the way to it, for whoever does without. */
+    Rival(String title, Class<?> node, Server server) {
+        this.title = title;
+        this.node = node;
+        this.server = server;
+    }
+
+    /** Those whose server is installed. With {@code words}, only those whose title contains one of them. */
+    static List<Rival> named(List<String> words) {
+        return Stream.of(values())
+                .filter(rival -> words.isEmpty() || words.stream().anyMatch(rival.title::contains))
+                .filter(rival -> rival.server.canMeasure(rival.title))
+                .toList();
+    }
+
+    /** Only Postgres is restarted, and the nodes of Curator and Pekko have no wire that can be cut. */
     boolean meets(Fault fault) {
+        if (server != Server.POSTGRES) {
+            return fault != Fault.RESTART_IMMEDIATE;
+        }
         return (this != CURATOR && this != PEKKO)
                 || fault == Fault.SIGTERM
                 || fault == Fault.SIGKILL
@@ -33,7 +57,7 @@ enum Rival {
 
     /** Whether its nodes may go on working beside their successor, so that a drill has to kill them. */
     boolean mayWorkOn() {
-        return node != DrillNode.class && this != PEKKO;
+        return node != DrillNode.class && node != UrlNode.class && this != PEKKO;
     }
 
     /** What its nodes run. */

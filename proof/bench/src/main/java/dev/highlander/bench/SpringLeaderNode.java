@@ -7,12 +7,12 @@ import dev.highlander.drills.NodeArguments;
 import dev.highlander.drills.Orders;
 import dev.highlander.drills.judge.Line;
 import java.util.concurrent.CountDownLatch;
-import org.jspecify.annotations.Nullable;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;
 import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /**
@@ -20,26 +20,11 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
  * {@code JdbcLockRegistry}, with the initiator's own heartbeat of half a second.
  */
 public final class SpringLeaderNode {
-    private final NodeArguments arguments;
-    private final Job job;
-    private final LineLog log;
-    private @Nullable Worker worker;
-
-    private SpringLeaderNode(NodeArguments arguments) {
-        this.arguments = arguments;
-        this.log = new LineLog(arguments.log());
-        this.job = new Job(log, arguments.period());
-    }
+    private SpringLeaderNode() {}
 
     /** Runs until it is killed, asked to end, or its standard input ends. */
     public static void main(String[] args) throws InterruptedException {
-        SpringLeaderNode node = new SpringLeaderNode(NodeArguments.parse(args));
-        Orders.obey(order -> {});
-        node.takePart();
-        new CountDownLatch(1).await();
-    }
-
-    private void takePart() {
+        NodeArguments arguments = NodeArguments.parse(args);
         HikariDataSource pool = Pool.of(arguments);
         Pool.create(pool, """
                 create table if not exists int_lock (lock_key char(36) not null, region varchar(100) not null,
@@ -50,39 +35,36 @@ public final class SpringLeaderNode {
         repository.afterPropertiesSet();
         repository.afterSingletonsInstantiated();
         repository.start();
-        LockRegistryLeaderInitiator initiator = new LockRegistryLeaderInitiator(
-                new JdbcLockRegistry(repository, arguments.lease().length()), new Leader());
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            initiator.destroy();
+        run(arguments, new JdbcLockRegistry(repository, arguments.lease().length()), () -> {
             repository.stop();
             pool.close();
+        });
+    }
+
+    /** The same on any registry. {@code close} ends its connections. */
+    static void run(NodeArguments arguments, LockRegistry<?> locks, Runnable close) throws InterruptedException {
+        Orders.obey(order -> {});
+        LineLog log = new LineLog(arguments.log());
+        Leadership leadership = new Leadership(new Job(log, arguments.period()));
+        LockRegistryLeaderInitiator initiator =
+                new LockRegistryLeaderInitiator(locks, new DefaultCandidate(arguments.name(), "job") {
+                    @Override
+                    public void onGranted(Context context) {
+                        leadership.granted();
+                    }
+
+                    @Override
+                    public void onRevoked(Context context) {
+                        leadership.revoked();
+                    }
+                });
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            initiator.destroy();
+            leadership.awaitRevoked(arguments.lease().length());
+            close.run();
         }));
         initiator.start();
         log.add(Line.Kind.READY, 0);
-    }
-
-    /** Starts the job when it is made the leader, and stops it when it is told that it no longer is. */
-    private final class Leader extends DefaultCandidate {
-        Leader() {
-            super(arguments.name(), "job");
-        }
-
-        @Override
-        public synchronized void onGranted(Context context) {
-            worker = Worker.start(job);
-        }
-
-        @Override
-        public synchronized void onRevoked(Context context) {
-            Worker running = worker;
-            worker = null;
-            if (running != null) {
-                try {
-                    running.stop();
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                }
-            }
-        }
+        new CountDownLatch(1).await();
     }
 }

@@ -21,9 +21,11 @@ class ComparisonIT {
 
     @Test
     void every_rival_is_killed_and_taken_over() throws InterruptedException {
-        Map<Rival, Verdict> verdicts = Comparison.run(List.of(Rival.values()), List.of(Fault.SIGKILL), 1, 1, logs);
+        List<Rival> rivals = Rival.named(List.of());
 
-        assertThat(verdicts).hasSize(Rival.values().length);
+        Map<Rival, Verdict> verdicts = Comparison.run(rivals, List.of(Fault.SIGKILL), 1, 1, logs);
+
+        assertThat(verdicts).hasSize(rivals.size());
         verdicts.forEach((rival, verdict) -> assertThat(verdict.takeovers())
                 .as(rival.title)
                 .hasSize(1)
