@@ -11,7 +11,7 @@
   <artifactId>highlander-explore</artifactId>
 
   <name>Highlander explore</name>
-  <description>The search through all states, for the tests of the lock services. Not published.</description>
+  <description>The search through all states and parts of simulations, for the tests of the lock services. Not published.</description>
 
   <dependencies>
     <dependency>

@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.internal.protocol;
 
 import dev.highlander.explore.Numbers;
+import dev.highlander.explore.SimJudge;
 import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.jdbc.internal.protocol.SimTables.KeyRow;
 import dev.highlander.jdbc.internal.protocol.SimTables.State;

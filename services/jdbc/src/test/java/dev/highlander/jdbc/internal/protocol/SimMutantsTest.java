@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.explore.SimJudge;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import dev.highlander.explore.SimJudge;
 import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import java.util.ArrayDeque;

@@ -1,11 +1,12 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import dev.highlander.explore.SimClock;
+import dev.highlander.explore.SimJudge;
 import dev.highlander.jdbc.internal.protocol.SimTables.State;
 import dev.highlander.lock.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,7 +28,7 @@ final class SimWorld {
     private final SimJudge judge = new SimJudge();
     private final SimTables tables;
     private final SimRowLocks locks = new SimRowLocks();
-    private final PriorityQueue<Due> queue = new PriorityQueue<>();
+    private final SimClock clock = new SimClock(100 * L);
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<String> keys;
     private final boolean returns;
@@ -35,9 +36,7 @@ final class SimWorld {
     /** How much goes wrong in this run: some runs are calm, so that nodes get somewhere. */
     private final double trouble;
 
-    private long now = 100 * L;
     private boolean calm;
-    private long lastDue;
     private int lastRun;
     private long lastFailover;
     private Slow slow = Slow.BOTH;
@@ -53,13 +52,6 @@ final class SimWorld {
         REQUESTS,
         REPLIES,
         BOTH
-    }
-
-    private record Due(long at, long order, Runnable what) implements Comparable<Due> {
-        @Override
-        public int compareTo(Due other) {
-            return at != other.at ? Long.compare(at, other.at) : Long.compare(order, other.order);
-        }
     }
 
     SimWorld(long seed, Mistakes mistakes, Function<Lease, TableRules> rules) {
@@ -81,10 +73,10 @@ final class SimWorld {
             begin(i);
         }
         fault();
-        passUntil(now + leases * L);
+        passUntil(now() + leases * L);
         calm = true;
-        cutUntil = now;
-        passUntil(now + 8 * L);
+        cutUntil = now();
+        passUntil(now() + 8 * L);
         List<String> expected = keys;
         if (keys.size() > 1 && chance(0.5)) {
             trace(() -> "somebody locks the row of the first key for good");
@@ -94,8 +86,8 @@ final class SimWorld {
         } else if (chance(0.3)) {
             restoreADump();
         }
-        long since = now;
-        passUntil(now + 3 * L);
+        long since = now();
+        passUntil(now() + 3 * L);
         expected.forEach(key -> judge.expectRunSince(key, since));
         return judge;
     }
@@ -105,25 +97,21 @@ final class SimWorld {
             nodes.get(place).die();
             begin(place);
         }
-        passUntil(now + 6 * L);
+        passUntil(now() + 6 * L);
     }
 
     /** The server keeps its name. Each node has sent a heartbeat since the dump, and no new node starts: see rule 10. */
     private void restoreADump() {
         State dump = tables.state();
         boolean isOlderThanAllRuns = chance(0.3);
-        passUntil(now + (long) ((0.3 + 3 * random.nextDouble()) * L));
+        passUntil(now() + (long) ((0.3 + 3 * random.nextDouble()) * L));
         trace(() -> "a dump is restored");
         tables.restore(isOlderThanAllRuns ? new State(0, Map.of(), dump.keys(), dump.settled(), Set.of()) : dump);
-        passUntil(now + 4 * L);
+        passUntil(now() + 4 * L);
     }
 
     private void passUntil(long end) {
-        while (judge.violation().isEmpty() && now < end) {
-            Due next = queue.remove();
-            now = next.at;
-            next.what.run();
-        }
+        clock.passUntil(end, () -> judge.violation().isPresent());
     }
 
     private void begin(int place) {
@@ -131,14 +119,14 @@ final class SimWorld {
         long wallOffset = (long) ((random.nextDouble() - 0.5) * L / 2);
         SimNode node = new SimNode(this, "n" + place, rate, wallOffset, rules.apply(LEASE), keys);
         nodes.set(place, node);
-        at(now + random.nextInt(2000) * MILLI, node::start);
+        at(now() + random.nextInt(2000) * MILLI, node::start);
     }
 
     private void fault() {
         if (calm) {
             return;
         }
-        at(now + (long) ((0.2 + 3 * random.nextDouble()) * L / (0.2 + trouble)), this::fault);
+        at(now() + (long) ((0.2 + 3 * random.nextDouble()) * L / (0.2 + trouble)), this::fault);
         int place = random.nextInt(nodes.size());
         SimNode node = nodes.get(place);
         double which = random.nextDouble();
@@ -156,29 +144,27 @@ final class SimWorld {
                             keys.stream(), tables.runs().stream().sorted())
                     .toList();
             String row = rows.get(random.nextInt(rows.size()));
-            locks.lock(Set.of(row), now + length);
+            locks.lock(Set.of(row), now() + length);
             trace(() -> "somebody locks the row " + row + " for " + length / MILLI + " ms");
         } else if (which < 0.72) {
             slow = Slow.values()[random.nextInt(3)];
-            slowFrom = now;
-            cutFrom = now + (long) (random.nextDouble() * L / 2);
+            slowFrom = now();
+            cutFrom = now() + (long) (random.nextDouble() * L / 2);
             cutUntil = cutFrom + length;
             cut = chance(0.7) ? node : null;
             lossOfRequests = chance(0.7) ? 1 : 0.7;
-            trace(() -> "the network is slow for " + (cutFrom - now) / MILLI + " ms, then cut for " + length / MILLI
+            trace(() -> "the network is slow for " + (cutFrom - now()) / MILLI + " ms, then cut for " + length / MILLI
                     + " ms");
-        } else if (failsOver && now - lastFailover > (returns ? 2 * L : 0)) {
-            lastFailover = now;
+        } else if (failsOver && now() - lastFailover > (returns ? 2 * L : 0)) {
+            lastFailover = now();
             long lost = chance(0.3) ? 0 : (long) (random.nextDouble() * L);
-            tables.failOver(now, lost);
+            tables.failOver(now(), lost);
             trace(() -> "failover to " + tables.incarnation() + ", without the last " + lost / MILLI + " ms");
         }
     }
 
     void at(long time, Runnable what) {
-        if (time != Long.MAX_VALUE) {
-            queue.add(new Due(Math.max(time, now), ++lastDue, what));
-        }
+        clock.at(time, what);
     }
 
     /** Has a request executed, now or much later, and brings its reply, if none of both is lost. */
@@ -190,42 +176,42 @@ final class SimWorld {
         Consumer<Reply> answer = result -> {
             trace(() -> tables.incarnation() + ": " + request + " -> " + result);
             if (!isCut) {
-                at(now + trip(Slow.REPLIES), () -> reply.accept(result));
+                at(now() + trip(Slow.REPLIES), () -> reply.accept(result));
             }
         };
-        at(now + trip(Slow.REQUESTS), () -> {
+        at(now() + trip(Slow.REQUESTS), () -> {
             Set<String> runs = tables.runs();
             boolean isSlow = !calm && chance(0.1 * trouble);
             at(
-                    now + (isSlow ? (long) (random.nextDouble() * 2 * L) : 0),
-                    () -> execute(node, request, runs, now, answer));
+                    now() + (isSlow ? (long) (random.nextDouble() * 2 * L) : 0),
+                    () -> execute(node, request, runs, now(), answer));
         });
     }
 
     private boolean isCut(SimNode node) {
-        return now >= cutFrom && now < cutUntil && (cut == null || cut == node);
+        return now() >= cutFrom && now() < cutUntil && (cut == null || cut == node);
     }
 
     /** {@code runs} are those that the statement saw at its begin. It has waited for row locks since {@code since}. */
     private void execute(SimNode node, Request request, Set<String> runs, long since, Consumer<Reply> answer) {
-        if (locks.blocks(request, now)) {
-            if (now - since > L) {
+        if (locks.blocks(request, now())) {
+            if (now() - since > L) {
                 judge.violated("a request that was given up still waits on the server: " + request);
-            } else if (now > since && mistakes.serverEndsAWaitForALock()) {
+            } else if (now() > since && mistakes.serverEndsAWaitForALock()) {
                 answer.accept(new Reply.Refused());
             } else {
-                at(now + L / 10, () -> execute(node, request, runs, since, answer));
+                at(now() + L / 10, () -> execute(node, request, runs, since, answer));
             }
         } else if (mistakes.statementCommitsByItself()
                 || !(request instanceof Request.Take || request instanceof Request.Release)) {
-            answer.accept(tables.execute(request, runs, now));
+            answer.accept(tables.execute(request, runs, now()));
         } else {
             Set<String> rows = SimRowLocks.rowsOf(request);
             locks.lock(rows, Long.MAX_VALUE);
-            at(now + 2 * delay(), () -> {
+            at(now() + 2 * delay(), () -> {
                 if (!isCut(node)) { // or the commit never comes
                     locks.unlock(rows);
-                    answer.accept(tables.execute(request, runs, now));
+                    answer.accept(tables.execute(request, runs, now()));
                 }
             });
         }
@@ -233,7 +219,7 @@ final class SimWorld {
 
     /** One way through the network: quick, slow but still in time, or much too late. */
     private long trip(Slow direction) {
-        if (now >= slowFrom && now < cutFrom && (slow == direction || slow == Slow.BOTH)) {
+        if (now() >= slowFrom && now() < cutFrom && (slow == direction || slow == Slow.BOTH)) {
             return (long) (random.nextDouble() * 0.3 * L);
         }
         return !calm && chance(0.05 * trouble) ? (long) (random.nextDouble() * 3 * L) : delay();
@@ -242,7 +228,7 @@ final class SimWorld {
     /** Says what happens, where {@code -Dsim.trace=true} asks for it. */
     void trace(Supplier<String> what) {
         if (TRACE) {
-            System.out.printf("%9.3f %s%n", (now - 100 * L) / 1e9, what.get());
+            System.out.printf("%9.3f %s%n", (now() - 100 * L) / 1e9, what.get());
         }
     }
 
@@ -270,7 +256,7 @@ final class SimWorld {
     }
 
     long now() {
-        return now;
+        return clock.now();
     }
 
     long lease() {

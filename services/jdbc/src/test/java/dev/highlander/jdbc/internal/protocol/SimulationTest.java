@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.explore.SimJudge;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

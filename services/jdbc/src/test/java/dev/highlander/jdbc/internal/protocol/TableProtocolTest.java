@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.explore.SimJudge;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import dev.highlander.jdbc.internal.protocol.SimTables.State;
 import dev.highlander.lock.Lease;

@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.protocol;
+package dev.highlander.explore;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Sees all nodes at once: finds two running copies of a key, and tokens that do not rise. */
-final class SimJudge {
+public final class SimJudge {
     private final Map<String, Map<Object, String>> running = new HashMap<>();
     private final Map<String, Long> highestToken = new HashMap<>();
     private final Map<String, Long> lastStop = new HashMap<>();
@@ -17,8 +17,11 @@ final class SimJudge {
     private int starts;
     private int named;
 
+    /** Nothing runs yet. */
+    public SimJudge() {}
+
     /** A child does something from now on: it has started, or its process has resumed. */
-    void runs(Object child, String key, String node) {
+    public void runs(Object child, String key, String node) {
         Map<Object, String> copies = running.computeIfAbsent(key, none -> new HashMap<>());
         copies.put(child, node);
         if (copies.size() > 1) {
@@ -26,12 +29,14 @@ final class SimJudge {
         }
     }
 
-    void stops(Object child, String key, long now) {
+    /** A child does nothing from now on: it has ended, or its process is frozen. */
+    public void stops(Object child, String key, long now) {
         lastStop.put(key, now);
         running.getOrDefault(key, new HashMap<>()).remove(child);
     }
 
-    void begins(String key, long token) {
+    /** A term begins. */
+    public void begins(String key, long token) {
         starts++;
         Long before = highestToken.put(key, token);
         if (before != null && before >= token) {
@@ -40,7 +45,7 @@ final class SimJudge {
     }
 
     /** A grant names the term before it. A late grant may find that a later term has begun. */
-    void follows(String key, long token, long previous) {
+    public void follows(String key, long token, long previous) {
         long highest = highestToken.getOrDefault(key, 0L);
         if (previous < highest && highest < token) {
             wrongPrevious.add("the term " + highest + " of " + key + " came between " + previous + " and " + token);
@@ -49,37 +54,39 @@ final class SimJudge {
     }
 
     /** Kept apart from the violations, so that each mutant still has to cause two copies or a falling token. */
-    List<String> wrongPrevious() {
+    public List<String> wrongPrevious() {
         return wrongPrevious;
     }
 
     /** How many grants named the term before. */
-    int named() {
+    public int named() {
         return named;
     }
 
     /** Once all faults are over, somebody has to run each key. */
-    void expectRunSince(String key, long time) {
+    public void expectRunSince(String key, long time) {
         if (running.getOrDefault(key, Map.of()).isEmpty() && lastStop.getOrDefault(key, 0L) < time) {
             idle.add(key);
         }
     }
 
-    void violated(String how) {
+    /** Notes a broken promise. */
+    public void violated(String how) {
         violations.add(how);
     }
 
-    Optional<String> violation() {
-        return violations.stream().findFirst();
+    /** The first promise that was broken. */
+    public Optional<String> violation() {
+        return violations.isEmpty() ? Optional.empty() : Optional.of(violations.get(0));
     }
 
     /** Keys that nobody runs although all faults are over. */
-    List<String> idle() {
+    public List<String> idle() {
         return idle;
     }
 
     /** How many terms began. */
-    int starts() {
+    public int starts() {
         return starts;
     }
 }
