@@ -1,0 +1,81 @@
+package dev.highlander.store.internal.protocol;
+
+import static dev.highlander.store.internal.protocol.ExploreWorld.Move.DELETION;
+import static dev.highlander.store.internal.protocol.ExploreWorld.Move.IS_CUT_OFF;
+import static dev.highlander.store.internal.protocol.ExploreWorld.Move.WRITE_IS_LATE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.explore.Search;
+import dev.highlander.store.internal.protocol.ExploreWorld.Move;
+import dev.highlander.store.internal.protocol.ExploreWorld.Strike;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every order of events for the real protocol, with a few faults: see {@code proof/spec/record.md}. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+final class ExplorationTest {
+    /** The first holder is cut off, and the take of its successor is late. */
+    private static final List<Strike> LATE_TAKEOVER =
+            List.of(new Strike(IS_CUT_OFF, 0, 0), new Strike(WRITE_IS_LATE, 4, 4));
+
+    private static final List<Strike> LATE_TAKEOVER_AND_DELETION =
+            List.of(LATE_TAKEOVER.get(0), LATE_TAKEOVER.get(1), new Strike(DELETION, 4, 4));
+
+    @ParameterizedTest
+    @MethodSource("dev.highlander.store.internal.protocol.ExploreWorld$Move#faults")
+    @Tag("thorough")
+    void one_fault(Move kind) {
+        assertHolds(List.of(new Strike(kind, 0, 1)));
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    void more_faults(List<Strike> plan) {
+        assertHolds(plan);
+    }
+
+    static Stream<List<Strike>> more_faults() {
+        Stream<List<Strike>> pairs = Stream.of(IS_CUT_OFF, WRITE_IS_LATE)
+                .flatMap(first -> Stream.of(DELETION, Move.EDIT)
+                        .map(second -> List.of(new Strike(first, 0, 0), new Strike(second, 0, 1))));
+        return Stream.concat(Stream.of(LATE_TAKEOVER, LATE_TAKEOVER_AND_DELETION), pairs);
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_heartbeat_that_revives_a_run_is_found() {
+        assertFound(Mutant.BEAT_IGNORES_OVER, LATE_TAKEOVER);
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_heartbeat_that_creates_a_run_is_found() {
+        assertFound(Mutant.BEAT_CREATES, LATE_TAKEOVER_AND_DELETION);
+    }
+
+    private static void assertHolds(List<Strike> plan) {
+        ExploreWorld world = new ExploreWorld(plan, Set.of());
+        Search.Result found = Search.in(world);
+        String account = world.account(found);
+        System.out.println("Exploration of " + account);
+        assertThat(found.violation()).as(account).isNull();
+        assertThat(world.made).containsAll(plan.stream().map(Strike::kind).toList());
+    }
+
+    private static void assertFound(Mutant mutant, List<Strike> plan) {
+        ExploreWorld world = new ExploreWorld(plan, mutant.mistakes());
+        Search.Result found = Search.in(world);
+        String account = world.account(found);
+        System.out.println(mutant + ", " + account);
+        assertThat(found.violation()).as(account).isEqualTo("two copies");
+    }
+}

@@ -1,0 +1,168 @@
+package dev.highlander.store.internal.protocol;
+
+import static dev.highlander.store.internal.protocol.Fault.CUT;
+import static dev.highlander.store.internal.protocol.Fault.DELETE_KEY;
+import static dev.highlander.store.internal.protocol.Fault.DELETE_RUN;
+import static dev.highlander.store.internal.protocol.Fault.EDIT_KEY;
+import static dev.highlander.store.internal.protocol.Fault.FAILOVER;
+import static dev.highlander.store.internal.protocol.Fault.FOREIGN_ELECTOR;
+import static dev.highlander.store.internal.protocol.Fault.LATE_WRITES;
+import static dev.highlander.store.internal.protocol.Fault.OLD_VIEWS;
+import static dev.highlander.store.internal.protocol.Fault.REPLICA_RETURNS;
+import static dev.highlander.store.internal.protocol.Fault.RESTORE;
+import static dev.highlander.store.internal.protocol.Fault.ROVING_CUT;
+import static dev.highlander.store.internal.protocol.Fault.WALL_JUMP;
+import static dev.highlander.store.internal.protocol.Fault.WITHDRAW;
+
+import dev.highlander.lock.Lease;
+import dev.highlander.spi.Moment;
+import dev.highlander.store.spi.Content;
+import dev.highlander.store.spi.Item;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * One mistake, with the seed and the faults of a world that shows it. Those without faults are left to the exploration. The first 19 are
+ * those of {@code proof/spec/RecordModel.java}.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // the set is immutable
+enum Mutant {
+    // Mistakes of the store: see SimRecords and SimStore.
+    VERSIONS_REPEAT(1, LATE_WRITES, DELETE_KEY),
+    TORN_VIEW(10, DELETE_KEY),
+    BEAT_CREATES(0),
+    TAKE_UNCONDITIONAL(1, LATE_WRITES),
+    FENCE_UNCONDITIONAL(12, ROVING_CUT),
+    // Mistakes of the protocol: see below.
+    NO_SEAL(4, EDIT_KEY),
+    SEAL_WITHOUT_TIME(13, FOREIGN_ELECTOR),
+    BEAT_IGNORES_OVER(0),
+    HEARTBEAT_ALONE(6, DELETE_KEY),
+    TRUST_FROM_RECEIPT(56, OLD_VIEWS, CUT),
+    RUN_REVIVES(21, CUT, RESTORE),
+    OVER_EARLY(1, WALL_JUMP),
+    TOKEN_PLUS_ONE(9, DELETE_KEY),
+    RELEASE_EARLY(1, WITHDRAW),
+    TOKEN_RUNS_AGAIN(1, LATE_WRITES),
+    WAITS_ONE_LEASE(11, CUT),
+    ABSENCE_FREES(1, DELETE_RUN),
+    NEW_KEY_IS_FREE(1, DELETE_KEY),
+    SHARED_NOT_RENEWED(1, FOREIGN_ELECTOR),
+    // Mistakes with replicas: see SimRedis.
+    NO_FORGETTING(1, FAILOVER),
+    NO_FORGETTING_WHEN_A_REPLICA_ATTACHES(1, FAILOVER, REPLICA_RETURNS),
+    NO_WAIT_AFTER_A_WRITE(1, FAILOVER),
+    WAIT_ON_A_NEW_CONNECTION(2, FAILOVER),
+    CONNECTION_OUTLIVES_A_SHORT_WAIT(1, FAILOVER),
+    NO_PROOF_OF_THE_GENERATION(2, FAILOVER),
+    READ_OUT_OF_TURN(21, FAILOVER),
+    // Mistakes of an operator, which the stated conditions exclude.
+    QUICK_RESTORE(1, RESTORE),
+    MORE_SERVERS_THAN_STATED(10, FAILOVER),
+    SHARED_KEY_DELETED(2, FOREIGN_ELECTOR, DELETE_KEY);
+
+    final long seed;
+    final Set<Fault> faults;
+
+    Mutant(long seed, Fault... faults) {
+        this.seed = seed;
+        this.faults = Set.of(faults);
+    }
+
+    /** A heartbeat that revives its record is harmless while a run ends with its lease, so it needs a second mistake. */
+    Set<Mutant> mistakes() {
+        return this == BEAT_CREATES || this == BEAT_IGNORES_OVER ? EnumSet.of(this, RUN_REVIVES) : EnumSet.of(this);
+    }
+
+    /** Returns the shipped classes, or subclasses that make the mistakes. */
+    static RecordProtocol protocol(Set<Mutant> mistakes, Lease lease, Identity identity, Supplier<String> ids) {
+        if (mistakes.isEmpty()) {
+            return new RecordProtocol(new RecordRules(lease), identity, ids);
+        }
+        return new RecordProtocol(rules(mistakes, lease), identity, ids, keys(mistakes)) {
+            @Override
+            boolean hasExpired(Run present, Moment now) {
+                return !mistakes.contains(RUN_REVIVES) && super.hasExpired(present, now);
+            }
+
+            @Override
+            boolean isAlive(Run present, Reading reading) {
+                return (mistakes.contains(BEAT_IGNORES_OVER) && reading.isOver()) || super.isAlive(present, reading);
+            }
+
+            @Override
+            boolean isDown(Run old) {
+                return mistakes.contains(OVER_EARLY) || super.isDown(old);
+            }
+        };
+    }
+
+    private static RecordRules rules(Set<Mutant> mistakes, Lease lease) {
+        return new RecordRules(lease) {
+            @Override
+            public long stillAfter(long leaseNanos) {
+                return mistakes.contains(WAITS_ONE_LEASE) ? leaseNanos : super.stillAfter(leaseNanos);
+            }
+
+            @Override
+            String seal(String name, String birth, Content content) {
+                long written = mistakes.contains(SEAL_WITHOUT_TIME) ? 0 : content.written();
+                return super.seal(name, birth, new Content(content.holder(), 0, written, 0, content.facts()));
+            }
+
+            @Override
+            public Reading read(Item item, long now) {
+                return mistakes.contains(NO_SEAL) ? new Reading(item, !isNew(item), now) : super.read(item, now);
+            }
+
+            @Override
+            long nextToken(long stored, long own, Moment now) {
+                return mistakes.contains(TOKEN_PLUS_ONE)
+                        ? Math.max(stored, own) + 1
+                        : super.nextToken(stored, own, now);
+            }
+
+            @Override
+            Moment trustFrom(Moment sent, Moment received) {
+                return mistakes.contains(TRUST_FROM_RECEIPT) ? received : super.trustFrom(sent, received);
+            }
+        };
+    }
+
+    private static RecordProtocol.KeyRules keys(Set<Mutant> mistakes) {
+        return (rules, identity, view, drafts, orders) -> new Keys(rules, identity, view, drafts, orders) {
+            @Override
+            void claim(long claim, String name, String key, boolean isShared) {
+                super.claim(claim, name, key, isShared && !mistakes.contains(SHARED_NOT_RENEWED));
+            }
+
+            @Override
+            boolean shows(Reading key, Contest.Tenure held) {
+                return mistakes.contains(HEARTBEAT_ALONE) || super.shows(key, held);
+            }
+
+            @Override
+            boolean isUnused(Contest contest, Reading key) {
+                return mistakes.contains(TOKEN_RUNS_AGAIN) || super.isUnused(contest, key);
+            }
+
+            @Override
+            boolean mayTake(Contest contest, Reading key, Moment now) {
+                return (mistakes.contains(NEW_KEY_IS_FREE) && isNew(key.item()))
+                        || (mistakes.contains(ABSENCE_FREES) && key.isSealed() && view.get(key.run()) == null)
+                        || super.mayTake(contest, key, now);
+            }
+
+            @Override
+            boolean mayRelease(Contest contest, Reading key, Run run, Moment now) {
+                return super.mayRelease(contest, key, run, now)
+                        || (mistakes.contains(RELEASE_EARLY) && contest.claims.isEmpty());
+            }
+        };
+    }
+
+    private static boolean isNew(Item item) {
+        return item.content().fact(Reading.SEAL).isEmpty();
+    }
+}

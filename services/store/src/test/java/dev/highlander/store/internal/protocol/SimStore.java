@@ -1,0 +1,257 @@
+package dev.highlander.store.internal.protocol;
+
+import static dev.highlander.store.internal.protocol.SimWorld.L;
+
+import dev.highlander.store.spi.Content;
+import dev.highlander.store.spi.Item;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A store with one server and ordered watches, such as Kubernetes, and the network that leads to it. */
+class SimStore {
+    final SimWorld world;
+    private final Server only = new Server();
+    private final List<Watch> watches = new ArrayList<>();
+    private long lastVersion;
+    private long downUntil;
+
+    static class Server {
+        SimRecords records = SimRecords.NONE;
+    }
+
+    SimStore(SimWorld world) {
+        this.world = world;
+    }
+
+    /** The server that gets the requests of a node. Operators and foreign electors pass null. */
+    Server serverOf(SimNode node) {
+        return only;
+    }
+
+    /** A request of a node. */
+    interface Request {
+        /** Returns when the request arrives, if it is sent now. */
+        long arrival();
+
+        /** Does the work on the server. Returns whether it has written. */
+        boolean execute(Server server);
+
+        /** Sends the reply. A request that is never answered times out. */
+        void answer();
+    }
+
+    void serve(SimNode node, Request request, boolean isRead) {
+        world.at(request.arrival(), () -> {
+            if (isUp()) {
+                request.execute(only);
+                request.answer();
+            }
+        });
+    }
+
+    final boolean isUp() {
+        return world.now() >= downUntil;
+    }
+
+    final SimRecords records() {
+        return serverOf(null).records;
+    }
+
+    final String fresh() {
+        return Long.toString(++lastVersion);
+    }
+
+    final void set(Server server, SimRecords records) {
+        if (!records.equals(server.records)) {
+            server.records = records;
+            watches.removeIf(watch -> watch.isOver || !watch.node.follows(watch.number));
+            for (Watch watch : List.copyOf(watches)) {
+                if (watch.server == server) {
+                    watch.hint();
+                }
+            }
+        }
+    }
+
+    /** Executes a write now, much later or never, and brings its reply unless that is lost. */
+    final void write(SimNode node, Action.Write write, Consumer<Optional<Item>> reply) {
+        boolean isKey = !RecordNames.isRun(write.name());
+        Request request = new Request() {
+            private Optional<Item> result = Optional.empty();
+
+            @Override
+            public long arrival() {
+                boolean isLost = node.isMute() || world.happens(Fault.LATE_WRITES, 0.02);
+                return isLost ? Long.MAX_VALUE : world.trip(Fault.LATE_WRITES, isKey ? 0.5 : 0.08);
+            }
+
+            @Override
+            public boolean execute(Server server) {
+                SimRecords before = server.records;
+                result = SimStore.this.execute(server, write);
+                if (isKey && result.isPresent()) {
+                    world.strikeAfterAWrite(node);
+                }
+                return result.isPresent() || !before.equals(server.records);
+            }
+
+            @Override
+            public void answer() {
+                if (!node.isDeaf()) {
+                    world.at(world.trip(Fault.LATE_WRITES, 0.05), () -> reply.accept(result));
+                }
+            }
+        };
+        serve(node, request, false);
+    }
+
+    final Optional<Item> execute(Server server, Action.Write write) {
+        SimRecords.Outcome outcome = server.records.after(write, fresh(), world.mistakes);
+        world.trace(
+                () -> "store: " + SimWorld.brief(write) + (outcome.records().equals(server.records) ? " fails" : ""));
+        set(server, outcome.records());
+        return outcome.reply();
+    }
+
+    final void follow(SimNode node, long number) {
+        Watch watch = new Watch(node, number, serverOf(node));
+        serve(node, watch, true);
+        watches.add(watch);
+    }
+
+    // Faults.
+
+    /** Ends the watches of a node, or of all nodes for null. Some fall silent, and the others report their end. */
+    final void breakWatches(SimNode node, double oddsOfSilence) {
+        for (Watch watch : watches) {
+            if (!watch.isOver && (node == null || node == watch.node)) {
+                watch.end(world.chance(oddsOfSilence));
+            }
+        }
+    }
+
+    final void goDown(long length) {
+        downUntil = Math.max(downUntil, world.troubleFor(length));
+        breakWatches(null, 0.7);
+    }
+
+    final void restore(SimRecords backup) {
+        goDown(world.mistakes.contains(Mutant.QUICK_RESTORE) ? 0 : world.longestLease() / 4 * 5);
+        serverOf(null).records = backup;
+    }
+
+    /** Deletes or edits one run or key, as an operator might. */
+    final void tamper(boolean isRun, boolean deletes) {
+        List<Item> items = records().items().values().stream()
+                .filter(item -> RecordNames.isRun(item.name()) == isRun)
+                .toList();
+        if (items.isEmpty()) {
+            return;
+        }
+        Item item = world.oneOf(items);
+        Server server = serverOf(null);
+        if (deletes) {
+            execute(server, new Action.Delete(item));
+        } else if (world.chance(0.8)) {
+            execute(server, new Action.Replace(item, edit(item.content(), isRun)));
+        } else { // a saved copy is applied after a deletion
+            execute(server, new Action.Delete(item));
+            world.at(
+                    world.troubleFor(world.upTo(L / 100)),
+                    () -> execute(server, new Action.Create(item.name(), item.content())));
+        }
+    }
+
+    /** No edit raises a token or a lease. A node would obey that, and the judge would not know. */
+    private Content edit(Content old, boolean isRun) {
+        return switch (world.oneOf(List.of(0, 1, 2, 3, 4, 5))) {
+            case 0 -> new Content("", old.since(), old.written(), old.seconds(), old.facts());
+            case 1 -> new Content(old.holder(), 0, world.oneOf(List.of(0L, 1L, 2 * old.written())), 0, old.facts());
+            case 2 -> SimRecords.edited(old, Reading.LEASE, world.oneOf(List.of("1", "", "soon")));
+            case 3 -> SimRecords.edited(old, isRun ? Reading.OVER : Reading.RUN, isRun ? "true" : "");
+            case 4 -> SimRecords.edited(old, world.oneOf(List.of(Reading.TOKEN, Reading.SEAL)), "1");
+            default -> SimRecords.edited(old, "remark", "keeps the seal");
+        };
+    }
+
+    /** One list and the changes since. */
+    private final class Watch implements Request {
+        final SimNode node;
+        final long number;
+        final Server server;
+        SimRecords read;
+        SimRecords shown;
+        long shownAt;
+        long keysAreOldUntil;
+        boolean isReading = true;
+        boolean isBehind;
+        boolean isOver;
+
+        Watch(SimNode node, long number, Server server) {
+            this.node = node;
+            this.number = number;
+            this.server = server;
+        }
+
+        void hint() {
+            isBehind = true;
+            if (!isReading) {
+                isReading = true;
+                serve(node, this, true);
+            }
+        }
+
+        @Override
+        public long arrival() {
+            if (shown == null) {
+                return node.isMute() ? Long.MAX_VALUE : world.now() + world.delay();
+            }
+            return world.happens(Fault.OLD_VIEWS, 0.1) ? world.troubleFor(world.upTo(L / 2)) : world.now();
+        }
+
+        @Override
+        public boolean execute(Server from) {
+            isBehind = false;
+            read = world.mistakes.contains(Mutant.TORN_VIEW) ? torn() : from.records;
+            return false;
+        }
+
+        @Override
+        public void answer() {
+            isOver |= node.isDeaf();
+            if (isOver) {
+                return;
+            }
+            SimRecords before = shown;
+            SimRecords view = read;
+            shown = view;
+            shownAt = Math.max(shownAt, world.trip(Fault.OLD_VIEWS, 0.1));
+            world.at(shownAt, () -> node.sees(number, before, view));
+            isReading = false;
+            if (isBehind) {
+                hint();
+            }
+        }
+
+        private SimRecords torn() {
+            SimRecords view = server.records;
+            if (shown != null && world.now() < keysAreOldUntil) {
+                for (Item item : shown.items().values()) {
+                    view = RecordNames.isRun(item.name()) ? view : view.with(item);
+                }
+            } else if (world.chance(0.1)) {
+                keysAreOldUntil = world.now() + world.upTo(3 * L);
+            }
+            return view;
+        }
+
+        void end(boolean silently) {
+            isOver = true;
+            if (!silently) {
+                world.at(Math.max(shownAt, world.now() + world.delay()), () -> node.viewEnds(number));
+            }
+        }
+    }
+}

@@ -1,0 +1,261 @@
+package dev.highlander.store.internal.protocol;
+
+import dev.highlander.explore.SimClock;
+import dev.highlander.explore.SimJudge;
+import dev.highlander.lock.Lease;
+import dev.highlander.store.spi.Content;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Nodes and a store in one thread and virtual time, and the faults that strike them. One seed decides everything. */
+final class SimWorld {
+    static final long L = Lease.DEFAULT.nanos();
+    static final long LONGEST_DELAY = 20_000_000L;
+
+    private static final boolean TRACE = Boolean.getBoolean("sim.trace");
+    private static final long START = 100_000 * L;
+    private static final Lease LONG_LEASE = Lease.of(Duration.ofNanos(2 * L));
+
+    final Set<Mutant> mistakes;
+    final SimJudge judge = new SimJudge();
+    final List<String> keys;
+    final SimStore store;
+
+    private final SimClock clock = new SimClock(START);
+    private final Random random;
+    private final Set<Fault> faults;
+    private final List<SimNode> nodes = new ArrayList<>();
+    private final List<SimNode> closed = new ArrayList<>();
+    /** How much goes wrong in this world: some are calm, so that nodes get somewhere. */
+    private final double trouble;
+
+    private final boolean hasFlakyConnections;
+    private long longestLease = L;
+    private long troubleUntil;
+    private boolean isCalm;
+    private SimElector elector;
+    private SimRecords backup = SimRecords.NONE;
+
+    /** The seed chooses the faults, if none are given. */
+    SimWorld(long seed, Set<Fault> faults, Set<Mutant> mistakes) {
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+        this.faults = faults.isEmpty() ? Fault.some(random) : EnumSet.copyOf(faults);
+        this.mistakes = mistakes;
+        this.trouble = random.nextDouble();
+        this.hasFlakyConnections = chance(0.3);
+        int count = has(Fault.FOREIGN_ELECTOR) || chance(0.8) ? 1 : chance(0.8) ? 2 : RecordRules.MOST_WRITES + 2;
+        this.keys = IntStream.range(0, count).mapToObj(n -> "key-" + n).toList();
+        this.store = has(Fault.FAILOVER) ? new SimRedis(this) : new SimStore(this);
+        trace(() -> "faults: " + this.faults);
+    }
+
+    /** Strikes for 25 leases, or until a promise is broken. Returns when the last fault is over. */
+    SimWorld storm() {
+        for (int place = 0, count = chance(0.5) ? 2 : 3; place < count; place++) {
+            nodes.add(newNode(place));
+        }
+        if (has(Fault.FOREIGN_ELECTOR)) {
+            elector = new SimElector(this, store, keys.get(0));
+            longestLease = elector.lease;
+            elector.poll();
+        }
+        strikeNowAndThen();
+        pass(25 * L);
+        isCalm = true;
+        while (now() < troubleUntil && judge.violation().isEmpty()) {
+            pass(troubleUntil - now());
+        }
+        trace(() -> "the faults are over");
+        return this;
+    }
+
+    void pass(long time) {
+        passUntil(now() + time, () -> false);
+    }
+
+    void passUntil(long end, BooleanSupplier isDone) {
+        at(end, () -> {});
+        clock.passUntil(end, () -> judge.violation().isPresent() || isDone.getAsBoolean());
+    }
+
+    private SimNode newNode(int place) {
+        double rate = chance(0.7) ? (place == 0 ? 0.9 : 1.1) : 0.9 + random.nextDouble() * 0.2;
+        Lease lease = has(Fault.DIFFERENT_LEASES) && chance(0.5) ? LONG_LEASE : Lease.DEFAULT;
+        longestLease = Math.max(longestLease, lease.nanos());
+        SimNode node = new SimNode(this, store, "n" + place, lease, rate);
+        at(troubleFor(upTo(L / 5)), node::claimAll);
+        return node;
+    }
+
+    private void strikeNowAndThen() {
+        if (!isCalm) {
+            strike(oneOf(nodes));
+            at(now() + upTo((long) (1.5 * L / (0.3 + trouble))), this::strikeNowAndThen);
+        }
+    }
+
+    /** The moment between a write to a key and the view that shows it is short, so chance alone would seldom hit it. */
+    void strikeAfterAWrite(SimNode writer) {
+        if (!isCalm && chance(0.3 / keys.size()) && nodes.contains(writer)) {
+            backup = chance(0.7) ? store.records() : backup;
+            strike(writer);
+        }
+    }
+
+    private void strike(SimNode node) {
+        Fault fault = oneOf(List.copyOf(faults));
+        long length = upTo(chance(0.7) ? 2 * L : 5 * L);
+        trace(() -> fault + " strikes " + node.name + ", " + length / 1_000_000 + " ms");
+        switch (fault) {
+            case SILENT_WATCH -> store.breakWatches(node, 0.7);
+            case CUT -> node.cut(length, chance(0.7));
+            case ROVING_CUT -> {
+                node.cut(L / 2, true);
+                at(troubleFor(L / 2 + upTo(L / 5)), () -> oneOf(nodes).cut(length, false));
+            }
+            case FREEZE, SUSPEND -> node.freeze(length, fault == Fault.SUSPEND);
+            case KILL -> replace(node).die();
+            case CLOSE -> replace(node).close(L / 3);
+            case WITHDRAW -> node.withdrawFor(length / 4);
+            case TEXTS -> node.say();
+            case WALL_JUMP -> node.setWallClock(wallOffset());
+            case DELETE_KEY, DELETE_RUN -> store.tamper(fault == Fault.DELETE_RUN, true);
+            case DELETE_ALL -> store.set(store.serverOf(null), SimRecords.NONE);
+            case EDIT_KEY, EDIT_RUN -> store.tamper(fault == Fault.EDIT_RUN, false);
+            case RESTORE, FAILOVER -> loseWrites();
+            case FOREIGN_ELECTOR -> elector.look();
+            case LATE_WRITES, OLD_VIEWS, DIFFERENT_LEASES, REPLICA_RETURNS -> {} // they last
+        }
+    }
+
+    private void loseWrites() {
+        if (chance(0.3)) {
+            backup = store.records();
+        } else if (!(store instanceof SimRedis redis)) {
+            store.restore(backup);
+        } else if (chance(0.2)) {
+            redis.restartFrom(backup);
+        } else {
+            redis.failOver();
+        }
+    }
+
+    private SimNode replace(SimNode node) {
+        int place = nodes.indexOf(node);
+        nodes.set(place, newNode(place));
+        closed.add(node);
+        return node;
+    }
+
+    /** Wall clocks may differ by hours if no key loses its token. */
+    boolean hasWildClocks() {
+        return has(Fault.WALL_JUMP)
+                && Collections.disjoint(
+                        faults,
+                        Set.of(Fault.DELETE_KEY, Fault.DELETE_ALL, Fault.EDIT_KEY, Fault.RESTORE, Fault.FAILOVER));
+    }
+
+    long wallOffset() {
+        return hasWildClocks() && chance(0.3) ? upTo(20_000 * L) - 10_000 * L : upTo(L) - L / 2;
+    }
+
+    /** When something that is sent now arrives: soon, slowly but in time, or much too late. */
+    long trip(Fault fault, double odds) {
+        return happens(fault, odds) ? troubleFor(upTo(oneOf(List.of(L / 3, L, 5 * L)))) : now() + delay();
+    }
+
+    /** When a child starts that is granted now. */
+    long startTime() {
+        return !isCalm && chance(0.1) ? troubleFor(upTo(3 * L)) : now() + delay();
+    }
+
+    /** Notes that a fault lasts so long, and returns its end. */
+    long troubleFor(long length) {
+        troubleUntil = Math.max(troubleUntil, now() + length);
+        return now() + length;
+    }
+
+    boolean happens(Fault fault, double odds) {
+        return !isCalm && has(fault) && chance(odds * trouble);
+    }
+
+    boolean has(Fault fault) {
+        return faults.contains(fault);
+    }
+
+    boolean hasFlakyConnections() {
+        return hasFlakyConnections;
+    }
+
+    boolean isCalm() {
+        return isCalm;
+    }
+
+    boolean chance(double of) {
+        return random.nextDouble() < of;
+    }
+
+    long upTo(long most) {
+        return (long) (random.nextDouble() * most);
+    }
+
+    <T> T oneOf(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    /** A trip over the network, or the time until a thread runs. */
+    long delay() {
+        return 1 + upTo(LONGEST_DELAY);
+    }
+
+    long now() {
+        return clock.now();
+    }
+
+    void at(long time, Runnable what) {
+        clock.at(time, what);
+    }
+
+    List<SimNode> nodes() {
+        return nodes;
+    }
+
+    /** The nodes that were closed or killed. */
+    List<SimNode> closed() {
+        return closed;
+    }
+
+    long longestLease() {
+        return longestLease;
+    }
+
+    /** Says what happens, if {@code -Dsim.trace=true} asks for it. */
+    void trace(Supplier<String> what) {
+        if (TRACE) {
+            System.out.printf("%9.3f %s%n", (now() - START) / 1e9, what.get());
+        }
+    }
+
+    static String brief(Action action) {
+        if (action instanceof Action.Create create) {
+            return "create " + create.name();
+        }
+        if (action instanceof Action.Replace replace) {
+            Content content = replace.content();
+            var facts = new TreeMap<>(content.facts());
+            facts.keySet().retainAll(Set.of(Reading.RUN, Reading.TOKEN, Reading.OVER, Reading.LEASE));
+            return "replace " + replace.name() + " at " + replace.old().version() + " by '" + content.holder() + "' "
+                    + facts;
+        }
+        return action instanceof Action.Delete delete ? "delete " + delete.name() : action.toString();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.highlander.store.internal.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The real protocol in a world of faults: never two copies, tokens rise, and all keys run again in time. */
+final class SimulationTest {
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
+
+    @Test
+    void never_two_copies_and_each_key_runs_again() {
+        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 20), Set.of());
+    }
+
+    @Test
+    @Tag("thorough")
+    void never_two_copies_and_each_key_runs_again_in_many_more_worlds() {
+        run(1_000, LONG ? 3_000 : 80, Set.of());
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_replica_that_returns_to_a_deposed_primary_makes_no_second_copy() {
+        run(1, LONG ? 500 : 15, Set.of(Fault.FAILOVER, Fault.REPLICA_RETURNS));
+    }
+
+    /** Nodes once believed the lease in an edited run, and ended a living holder after a millisecond. */
+    @Test
+    void an_edit_of_a_run_shortens_no_wait() {
+        run(6, 5, Set.of(Fault.EDIT_RUN));
+    }
+
+    /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */
+    private static void run(long first, int count, Set<Fault> faults) {
+        int terms = 0;
+        for (long seed = first; seed < first + count; seed++) {
+            SimWorld world = new SimWorld(seed, faults, Set.of()).storm();
+            new SimRecovery(world).check();
+            assertThat(world.judge.violation()).as("seed %s", seed).isEmpty();
+            if (!world.has(Fault.RESTORE)) { // a backup names an older term
+                assertThat(world.judge.wrongPrevious()).as("seed %s", seed).isEmpty();
+            }
+            terms += world.judge.starts();
+        }
+        assertThat(terms).as("terms in all worlds").isGreaterThan(3 * count);
+    }
+}
