@@ -144,7 +144,7 @@ public final class NodeRuntime {
         return List.copyOf(open);
     }
 
-    /** @throws IllegalArgumentException if the singleton of another key sets a pod label called {@code name} */
+    /** Throws {@link IllegalArgumentException} if the singleton of another key sets a pod label called {@code name}. */
     public void refuseSharedLabel(String name, Key key) {
         for (SingletonRunner other : open()) {
             if (other.hasLabel(name)
