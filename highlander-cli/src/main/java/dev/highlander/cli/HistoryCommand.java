@@ -67,6 +67,8 @@ final class HistoryCommand extends PlaceCommand {
             description = "Check that each job has succeeded within this time, and write a line for each. For alerts.")
     private @Nullable Duration within;
 
+    private String suggestion = "";
+
     @Override
     public Integer call() {
         if (limit < 1) {
@@ -77,7 +79,9 @@ final class HistoryCommand extends PlaceCommand {
     }
 
     private History read(Place place) {
-        History history = place.history().only(Optional.ofNullable(key), Optional.ofNullable(job));
+        History all = place.history();
+        History history = all.only(Optional.ofNullable(key), Optional.ofNullable(job));
+        suggestion = all.similar(Optional.ofNullable(key), Optional.ofNullable(job));
         history.gaps().forEach(gap -> tell("WARN", "The history of jobs is incomplete. " + gap));
         return history;
     }
@@ -149,6 +153,6 @@ final class HistoryCommand extends PlaceCommand {
 
     private String noJob(Place place) {
         return "No job" + (job == null ? "" : " called " + job) + (key == null ? "" : " with the key " + key)
-                + " is known in the namespace " + where.namespace().name() + ". Asked: " + place;
+                + " is known in the namespace " + where.namespace().name() + "." + suggestion + " Asked: " + place;
     }
 }

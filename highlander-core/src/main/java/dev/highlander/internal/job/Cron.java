@@ -86,8 +86,8 @@ public final class Cron {
             throw new IllegalArgumentException("begins with a variable. Remove it, and set a time zone separately.");
         }
         if (fields.length == 6) {
-            throw new IllegalArgumentException("has 6 fields, like Spring's form, which has the seconds first. "
-                    + "Leave out the seconds, and give only " + FIELDS + ".");
+            throw new IllegalArgumentException("has 6 fields. Give only " + FIELDS
+                    + ", without the seconds of Spring's form, a zone, a command, or a space within a field.");
         }
         String count =
                 plain.isEmpty() ? "is empty" : fields.length == 1 ? "has 1 field" : "has " + fields.length + " fields";

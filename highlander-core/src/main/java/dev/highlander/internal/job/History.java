@@ -86,6 +86,17 @@ public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> un
         return new History(wanted, stored, unasked, more);
     }
 
+    /** Returns a question that suggests a known key or name for a mistyped one. It begins with a blank, or is empty. */
+    public String similar(Optional<Key> key, Optional<Key> name) {
+        List<JobStatus> ofKey = only(key, Optional.empty()).jobs();
+        List<String> known = ofKey.isEmpty()
+                ? jobs.stream().map(job -> job.key().toString()).toList()
+                : ofKey.stream().map(JobStatus::name).toList();
+        return (ofKey.isEmpty() ? key : name)
+                .map(wanted -> Sentences.similar(wanted.toString(), known))
+                .orElse("");
+    }
+
     private static boolean matches(Optional<Key> wanted, Key given) {
         return wanted.isEmpty() || wanted.get().normal().equals(given.normal());
     }

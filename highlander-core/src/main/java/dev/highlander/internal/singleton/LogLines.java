@@ -123,7 +123,9 @@ final class LogLines {
     }
 
     static String settling(Duration left) {
-        return "starting in " + DurationText.of(left) + ", because an earlier copy might still be running until then";
+        return left.toMillis() == 0
+                ? "starting when the lock service has confirmed the key"
+                : "starting in " + DurationText.of(left) + ", because an earlier copy might still be running until then";
     }
 
     /** {@code node} is the name of the node that stands by. */

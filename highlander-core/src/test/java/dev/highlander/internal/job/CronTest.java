@@ -93,7 +93,9 @@ class CronTest {
 
     @Test
     void theWrongNumberOfFieldsIsRefused() {
-        assertRefused("0 30 2 * * *", "has 6 fields, like Spring's form, which has the seconds first. Leave out");
+        assertRefused("0 30 2 * * *", "without the seconds of Spring's form");
+        assertRefused("30 2 * * * /bin/backup", "a zone, a command");
+        assertRefused("0 0 1, 15 * *", "a space within a field");
         assertRefused("", "is empty. Give minute, hour, day of month, month and day of week, as in \"30 2 * * *\".");
         assertRefused("daily", "has 1 field. Give minute");
         assertRefused("30 2 * *", "has 4 fields. Give minute");

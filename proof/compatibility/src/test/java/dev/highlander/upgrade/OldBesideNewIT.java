@@ -383,7 +383,6 @@ class OldBesideNewIT {
         return start(new Running(version, name, address, story, words));
     }
 
-    /** Starts a command that looks at the nodes and is none of them. */
     /** Runs a command to its end. A member of a cluster has only a second to answer, so a busy machine may need more tries. */
     private Running ask(LockService service, Version version, List<Running> peers, String command, String... more)
             throws IOException, InterruptedException {
@@ -397,6 +396,7 @@ class OldBesideNewIT {
         }
     }
 
+    /** Starts a command that looks at the nodes and is none of them. */
     private Running command(LockService service, Version version, List<Running> peers, String command, String... more)
             throws IOException {
         List<String> words = new ArrayList<>(List.of(command));
