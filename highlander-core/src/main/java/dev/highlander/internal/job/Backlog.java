@@ -75,7 +75,8 @@ class Backlog {
             long latest = ticks.from(record.due(), now).last();
             if (isBlocked) {
                 long until = Math.max(latest - 1, now - skipsAfter(run));
-                next = term.pass(record, until, Outcome.SKIPPED, "an earlier run had not ended", actions);
+                String why = run == null ? JobRecord.BEHIND_ITS_GROUP : "an earlier run had not ended";
+                next = term.pass(record, until, Outcome.SKIPPED, why, actions);
             } else {
                 long until = isTooLate(latest, now) ? latest : latest - 1;
                 next = term.pass(record, until, Outcome.MISSED, "no node could begin it in time", actions);

@@ -92,7 +92,7 @@ final class JobLog {
                                 + " has not begun. "
                                 + status.problem()
                                         .orElse("Check which node holds the key " + status.key()
-                                                + ", and whether that node has this job.")));
+                                                + ", whether that node has this job, and whether another job of the key hangs.")));
     }
 
     /** Whether the store is absent although it was asked for. */

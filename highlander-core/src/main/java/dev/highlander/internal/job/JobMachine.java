@@ -136,7 +136,7 @@ class JobMachine {
         if (!mayBegin) {
             takeBackBeginning();
             leaveToOthers(next.run.tick().toEpochMilli());
-        } else if (mayStart(next.time, now)) {
+        } else if (mayStart(next.time, now) && !isStale(next.run, now)) {
             beginning = null;
             running = next.run;
             actions.add(new JobAction.Start(next.run));
@@ -148,6 +148,11 @@ class JobMachine {
     /** A write may take long, so the reasons for a run are checked again. */
     boolean mayStart(long time, long now) {
         return isHeld && !backlog.isTooLate(time, now);
+    }
+
+    /** After an outage of the store, a later tick may be due, and the record would show a wrong beginning. */
+    boolean isStale(RunRecord run, long now) {
+        return now - run.began().orElseThrow().toEpochMilli() > term.lease();
     }
 
     /** Answers a write that found another record than the one it expected. */

@@ -45,6 +45,9 @@ public record JobRecord(
     public static final long NEVER = Long.MAX_VALUE;
     public static final int MOST_ENTRIES = 20;
 
+    /** The detail of ticks that were skipped while the job waited for its turn. It is part of the format. */
+    static final String BEHIND_ITS_GROUP = "a run of another job of its group had not ended";
+
     /** Leaves room for the stamp. */
     private static final int LONGEST_CONTENT = Messages.MAX_LENGTH - 120;
 
@@ -191,13 +194,19 @@ public record JobRecord(
     boolean isOverdue(long now, long slack) {
         RunRecord open = open().orElse(null);
         if (open == null) {
-            return ending != Ending.PAUSED && now - slack > due;
+            return ending != Ending.PAUSED && now - slack > waitsSince(now);
         }
         if (open.outcome() == Outcome.TIMED_OUT || history.get(0).outcome() == Outcome.SKIPPED) {
             return true;
         }
         long usual = lastSuccess.map(Entries::millisOf).orElse(0L); // a delay begins only when the run has ended
         return now - slack - 2 * usual > due;
+    }
+
+    /** A job that waits for its group keeps only its latest tick, but has waited since the first one. */
+    private long waitsSince(long now) {
+        boolean isBehind = due <= now && !history.isEmpty() && history.get(0).detail().equals(BEHIND_ITS_GROUP);
+        return isBehind ? history.get(0).tick().toEpochMilli() : due;
     }
 
     /** Returns the status as this record shows it. {@code slack} is how late a tick may be before it counts as overdue. */

@@ -151,6 +151,11 @@ enum JobMutants implements JobSim.Parts {
         }
 
         @Override
+        boolean isStale(RunRecord run, long now) {
+            return mistake != STARTS_WHATEVER_THE_WRITE_TOOK && super.isStale(run, now);
+        }
+
+        @Override
         long waitFor(Found what) {
             return mistake == WAITS_FOR_NO_TEXT ? 0 : super.waitFor(what);
         }

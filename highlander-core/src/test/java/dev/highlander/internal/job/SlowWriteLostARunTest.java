@@ -29,9 +29,9 @@ class SlowWriteLostARunTest {
 
     @Test
     void a_tick_that_came_during_the_write_is_not_skipped_for_a_short_run() {
-        OneJob job = new OneJob(rate(10).overlap(Overlap.SKIP)).succeed();
+        OneJob job = new OneJob(rate(5).overlap(Overlap.SKIP)).succeed();
         job.isStoreSlow = true;
-        assertThat(job.until(22).answer().until(23).succeed().started).containsExactly("1", "11", "21");
+        assertThat(job.until(12).answer().until(13).succeed().started).containsExactly("1", "6", "11");
     }
 
     @Test

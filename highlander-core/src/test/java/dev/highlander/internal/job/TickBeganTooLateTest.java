@@ -3,6 +3,9 @@ package dev.highlander.internal.job;
 import static dev.highlander.internal.job.OneJob.HOURLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.job.Schedule;
+import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The limit of lateness was checked before a slow write, or not at all while a job had no turn. */
@@ -13,6 +16,17 @@ class TickBeganTooLateTest {
         job.isStoreSlow = true;
         job.termAt(3620).until(3640).answer();
         assertThat(job.history()).containsExactly("3600 MISSED");
+    }
+
+    @Test
+    void after_an_outage_of_the_store_the_latest_tick_runs_and_has_its_true_beginning() {
+        OneJob job = new OneJob(OneJob.every(Schedule.calendar("each 5 s", after -> Optional.of(
+                Instant.ofEpochSecond(after.getEpochSecond() / 5 * 5 + 5)))));
+        job.isStoreSlow = true;
+        job.until(19).answer();
+
+        assertThat(job.history()).containsExactly("5..10 MISSED", "15 RUNNING");
+        assertThat(job.record().open().orElseThrow().began()).contains(Instant.ofEpochMilli(OneJob.millis(19)));
     }
 
     @Test
