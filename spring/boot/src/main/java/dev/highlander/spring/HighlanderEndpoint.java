@@ -152,6 +152,9 @@ public final class HighlanderEndpoint {
         if (job != null && !action.equals("start")) { // a pause of one job would stop all jobs of its key
             throw invalid("The action " + action + " takes no job.", "job is only for the action start");
         }
+        if (to != null && action.equals("start")) {
+            throw invalid("A job runs on the holder of its key, not on " + to + ".", "to is only for the action move");
+        }
         try {
             return switch (action) {
                 case "step-down" -> Request.stepDown(Key.parse(name));

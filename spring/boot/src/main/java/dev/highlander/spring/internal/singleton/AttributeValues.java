@@ -54,7 +54,13 @@ final class AttributeValues {
 
     /** Empty if the attribute is blank. */
     Optional<Duration> duration(String attribute) {
-        return text(attribute).map(DurationStyle::detectAndParse);
+        return text(attribute).map(text -> {
+            try {
+                return DurationStyle.detectAndParse(text);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(e.getMessage() + ". Write it like 30s, 5m or 2h.", e);
+            }
+        });
     }
 
     /** Empty if the attribute is blank. */
