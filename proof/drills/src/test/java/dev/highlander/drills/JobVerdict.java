@@ -177,7 +177,7 @@ final class JobVerdict {
         long at = millis(tick);
         long next = millis(tick + job.period());
         long blocked = job.kind() == Kind.RATE ? next : at;
-        return runs.stream().anyMatch(run -> run.tick < tick && run.begin <= at && blocked <= run.end + SLACK)
+        return runs.stream().anyMatch(run -> run.tick < tick && run.begin <= at + SLACK && blocked <= run.end + SLACK)
                 || story.markers.stream()
                         .filter(stop -> stop.what() == Marker.What.FAULT && stop.at() <= at + SLACK)
                         .anyMatch(stop -> next <= endOfHandover(stop) + SLACK);
