@@ -211,9 +211,10 @@ final class Primary implements AutoCloseable {
         }
     }
 
+    /** Waits only half of the time, because a request that is sent too late would close the connection for all others. */
     private <T> T inTurn(long deadline, Supplier<T> work) {
         try {
-            if (!turn.tryLock(deadline - time.nanos(), TimeUnit.NANOSECONDS)) {
+            if (!turn.tryLock((deadline - time.nanos()) / 2, TimeUnit.NANOSECONDS)) {
                 throw problems.late();
             }
         } catch (InterruptedException e) {

@@ -32,7 +32,7 @@ class DeposedPrimaryTest {
         replica = fixture.server();
         attach();
         store = fixture.store(url());
-        store.create(LOCKS, "key", content("free")).orElseThrow();
+        assertThat(store.create(LOCKS, "key", content("free"))).isPresent();
     }
 
     private String url() {

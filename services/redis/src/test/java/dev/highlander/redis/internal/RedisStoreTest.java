@@ -70,10 +70,10 @@ class RedisStoreTest {
     void an_old_dump_brings_back_shared_records_under_new_versions_and_no_lock() {
         RedisServer server = fixture.server();
         Store store = fixture.store(server.url());
-        store.create(LOCKS, "a", content("x")).orElseThrow();
+        assertThat(store.create(LOCKS, "a", content("x"))).isPresent();
         Item saved = store.create("notes", "b", content("old")).orElseThrow();
         server.command("SAVE");
-        store.replace("notes", saved, content("new")).orElseThrow();
+        assertThat(store.replace("notes", saved, content("new"))).isPresent();
 
         server.crash();
         server.startAgain();
@@ -90,7 +90,7 @@ class RedisStoreTest {
         RedisServer server = fixture.server();
         Store store = fixture.store(server.url());
         for (int i = 0; i < 1000; i++) {
-            store.create(LOCKS, "key-" + i, content("x")).orElseThrow();
+            assertThat(store.create(LOCKS, "key-" + i, content("x"))).isPresent();
         }
         String writes = server.info("rdb_changes_since_last_save");
         follow(fixture.store(server.url()));
@@ -107,8 +107,8 @@ class RedisStoreTest {
     void a_view_hears_of_a_record_that_was_edited_or_deleted_by_hand_once_another_node_reads_it() throws Exception {
         RedisServer server = fixture.server();
         Store store = fixture.store(server.url());
-        store.create(LOCKS, "a", content("x")).orElseThrow();
-        store.create(LOCKS, "b", content("x")).orElseThrow();
+        assertThat(store.create(LOCKS, "a", content("x"))).isPresent();
+        assertThat(store.create(LOCKS, "b", content("x"))).isPresent();
         follow(fixture.store(server.url()));
         assertThat(next(seen)).isEqualTo("all 2");
 
