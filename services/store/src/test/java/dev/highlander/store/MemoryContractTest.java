@@ -1,6 +1,5 @@
 package dev.highlander.store;
 
-import org.junit.jupiter.api.Tag;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
@@ -10,6 +9,7 @@ import dev.highlander.store.spi.StoreService;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
