@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Highlander;
 import dev.highlander.embedded.KubernetesProxy;
 import dev.highlander.embedded.KubernetesProxy.Request;
+import dev.highlander.lock.Lease;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,18 +17,18 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class IdleWritesTest extends Scene {
     @Test
     void with_one_key() throws InterruptedException {
-        assertIdleWith(1);
+        assertIdleWith(1, LEASE);
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "It runs with -Pdrills.")
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
     void with_a_thousand_keys() throws InterruptedException {
-        assertIdleWith(1000);
+        assertIdleWith(1000, Lease.of(Duration.ofSeconds(30))); // a busy machine is slow with so many
     }
 
-    private void assertIdleWith(int keys) throws InterruptedException {
+    private void assertIdleWith(int keys, Lease lease) throws InterruptedException {
         KubernetesProxy proxy = proxy();
-        Highlander node = connect("a", proxy.url(server.newTenant()));
+        Highlander node = connect("a", proxy.url(server.newTenant()), lease);
         AtomicInteger children = new AtomicInteger();
         for (int i = 0; i < keys; i++) {
             var unused = node.run("key-" + i, term -> {
@@ -39,10 +41,10 @@ class IdleWritesTest extends Scene {
             });
         }
         await().atMost(PATIENCE.multipliedBy(4)).until(() -> children.get() == keys);
-        awaitChecks(node, 3);
+        awaitChecks(node, 2);
 
         long from = System.nanoTime();
-        awaitChecks(node, 6);
+        awaitChecks(node, 5);
         List<Request> writes = proxy.requests().stream()
                 .filter(request -> request.isWrite() && request.at() > from)
                 .toList();

@@ -12,12 +12,12 @@ import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes connect through {@code kubectl proxy}, because the TLS handshakes of so many would starve one JVM. */
-@Tag("thorough")
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
 @Execution(ExecutionMode.CONCURRENT)
 class KubernetesContractTest extends LocksContract {
     private final KubernetesServer server = Scene.server();

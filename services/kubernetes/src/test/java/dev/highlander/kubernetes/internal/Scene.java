@@ -89,7 +89,7 @@ abstract class Scene {
         return connect(node, url, LEASE);
     }
 
-    private Highlander connect(String node, String url, Lease lease) {
+    Highlander connect(String node, String url, Lease lease) {
         return closing(
                 Highlander.connect(LockSettings.of(url).node(Node.named(node)).lease(lease))
                         .withoutShutdownHook());
