@@ -38,6 +38,7 @@ final class Fabric8Node {
                 .build();
         Duration lease = arguments.lease().length();
         LeaderElectionConfig election = new LeaderElectionConfigBuilder()
+                .withName("job")
                 .withLock(new LeaseLock(client.getNamespace(), "job", arguments.name()))
                 .withLeaseDuration(lease)
                 .withRenewDeadline(lease.multipliedBy(3).dividedBy(4))
