@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every order of events for the real protocol, with a few faults: see {@code proof/spec/record.md}. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ExplorationTest {
-    /** The first holder is cut off, and the take of its successor is late. */
+    /** The first holder is cut off, and a write is late when its successor takes over. */
     private static final List<Strike> LATE_TAKEOVER =
             List.of(new Strike(IS_CUT_OFF, 0, 0), new Strike(WRITE_IS_LATE, 4, 4));
 
@@ -39,15 +39,17 @@ final class ExplorationTest {
     @ParameterizedTest
     @MethodSource
     @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
-    void more_faults(List<Strike> plan) {
+    void two_faults(List<Strike> plan) {
         assertHolds(plan);
     }
 
-    static Stream<List<Strike>> more_faults() {
-        Stream<List<Strike>> pairs = Stream.of(IS_CUT_OFF, WRITE_IS_LATE)
-                .flatMap(first -> Stream.of(DELETION, Move.EDIT)
-                        .map(second -> List.of(new Strike(first, 0, 0), new Strike(second, 0, 1))));
-        return Stream.concat(Stream.of(LATE_TAKEOVER, LATE_TAKEOVER_AND_DELETION), pairs);
+    static Stream<List<Strike>> two_faults() {
+        return Stream.of(
+                List.of(new Strike(IS_CUT_OFF, 0, 0), new Strike(DELETION, 0, 1)),
+                List.of(new Strike(Move.FREEZES, 0, 0), new Strike(DELETION, 0, 0)),
+                List.of(new Strike(Move.FREEZES, 0, 0), new Strike(Move.EDIT, 0, 0)),
+                List.of(new Strike(WRITE_IS_LATE, 0, 0), new Strike(DELETION, 0, 0)),
+                List.of(new Strike(WRITE_IS_LATE, 0, 0), new Strike(Move.EDIT, 0, 0)));
     }
 
     @Test
