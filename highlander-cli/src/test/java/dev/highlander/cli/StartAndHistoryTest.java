@@ -145,8 +145,10 @@ class StartAndHistoryTest {
 
         assertThat(mayEnd.availablePermits()).isOne();
         ask(url, "history", "--key", "billing", "--succeeded-within", "26h").has(0, "billing/invoices succeeded at");
-        ask(url, "history", "--key", "biling", "--succeeded-within", "26h").has(1, "No job with the key biling", "Did you mean billing?");
-        ask(url, "history", "--key", "billing", "--job", "invoice", "--succeeded-within", "26h").has(1, "Did you mean invoices?");
+        ask(url, "history", "--key", "biling", "--succeeded-within", "26h")
+                .has(1, "No job with the key biling", "Did you mean billing?");
+        ask(url, "history", "--key", "billing", "--job", "invoice", "--succeeded-within", "26h")
+                .has(1, "Did you mean invoices?");
         ask(url, "status", "--key", "billing").has(1, "billing/invoices", "succeeded");
         assertThat(JobStatus.allOf(url).get(0).history())
                 .extracting(RunRecord::byHand)

@@ -87,12 +87,14 @@ final class JobLog {
                         .map(run ->
                                 "is overdue, because its run of " + run.began().orElse(run.tick()) + " on " + run.node()
                                         + " has not ended. If it hangs, a thread dump of that node shows where.")
-                        .orElseGet(() -> "is overdue: its tick of "
-                                + status.next().map(Instant::toString).orElse("")
-                                + " has not begun. "
-                                + status.problem()
-                                        .orElse("Check which node holds the key " + status.key()
-                                                + ", whether that node has this job, and whether another job of the key hangs.")));
+                        .orElseGet(
+                                () -> "is overdue: its tick of "
+                                        + status.next().map(Instant::toString).orElse("")
+                                        + " has not begun. "
+                                        + status.problem()
+                                                .orElse(
+                                                        "Check which node holds the key " + status.key()
+                                                                + ", whether that node has this job, and whether another job of the key hangs.")));
     }
 
     /** Whether the store is absent although it was asked for. */

@@ -205,7 +205,8 @@ public record JobRecord(
 
     /** A job that waits for its group keeps only its latest tick, but has waited since the first one. */
     private long waitsSince(long now) {
-        boolean isBehind = due <= now && !history.isEmpty() && history.get(0).detail().equals(BEHIND_ITS_GROUP);
+        boolean isBehind =
+                due <= now && !history.isEmpty() && history.get(0).detail().equals(BEHIND_ITS_GROUP);
         return isBehind ? history.get(0).tick().toEpochMilli() : due;
     }
 

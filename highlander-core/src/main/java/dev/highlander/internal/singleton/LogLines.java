@@ -125,7 +125,8 @@ final class LogLines {
     static String settling(Duration left) {
         return left.toMillis() == 0
                 ? "starting when the lock service has confirmed the key"
-                : "starting in " + DurationText.of(left) + ", because an earlier copy might still be running until then";
+                : "starting in " + DurationText.of(left)
+                        + ", because an earlier copy might still be running until then";
     }
 
     /** {@code node} is the name of the node that stands by. */

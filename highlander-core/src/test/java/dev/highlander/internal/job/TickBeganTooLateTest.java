@@ -20,8 +20,8 @@ class TickBeganTooLateTest {
 
     @Test
     void after_an_outage_of_the_store_the_latest_tick_runs_and_has_its_true_beginning() {
-        OneJob job = new OneJob(OneJob.every(Schedule.calendar("each 5 s", after -> Optional.of(
-                Instant.ofEpochSecond(after.getEpochSecond() / 5 * 5 + 5)))));
+        OneJob job = new OneJob(OneJob.every(Schedule.calendar(
+                "each 5 s", after -> Optional.of(Instant.ofEpochSecond(after.getEpochSecond() / 5 * 5 + 5)))));
         job.isStoreSlow = true;
         job.until(19).answer();
 

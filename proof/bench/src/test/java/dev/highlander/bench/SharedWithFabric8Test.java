@@ -47,7 +47,8 @@ class SharedWithFabric8Test {
                 .withOauthToken(Files.readString(tenant.tokenFile()))
                 .build();
 
-        try (KubernetesClient client = new KubernetesClientBuilder().withConfig(config).build()) {
+        try (KubernetesClient client =
+                new KubernetesClientBuilder().withConfig(config).build()) {
             CompletableFuture<?> first = elect(client, "first");
             assertNext("first leads");
             CompletableFuture<?> second;

@@ -130,7 +130,8 @@ class StoreDrillIT {
         assumeTrue(SetUp.SENTINEL.isWanted(), "-Ddrills.service names another");
         SetUp.SENTINEL.assumeInstalled();
 
-        // A holder that loses its connection during a split finds no Sentinel, and stops. On a busy machine that may hide one overlap.
+        // A holder that loses its connection during a split finds no Sentinel, and stops. On a busy machine that may
+        // hide one overlap.
         List<Fault> faults = List.of(SPLIT, SPLIT, SPLIT);
 
         Verdict verdict = run("no-majority", new SentinelSite(url -> url.replace("&servers=3", "")), faults);

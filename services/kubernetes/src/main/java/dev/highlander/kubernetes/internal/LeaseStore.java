@@ -108,7 +108,8 @@ final class LeaseStore implements Store {
         try {
             Optional<Reply> refusal = api.watch(leases + selecting(LOCKS) + from, event -> show(event, viewer));
             if (refusal.isPresent()) {
-                warning = Optional.of(Problems.of(refusal.get(), "watch", access).problem());
+                warning =
+                        Optional.of(Problems.of(refusal.get(), "watch", access).problem());
                 return;
             }
         } catch (StoreException broken) {

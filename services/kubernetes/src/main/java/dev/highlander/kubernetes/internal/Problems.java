@@ -80,8 +80,7 @@ final class Problems {
     static Problem silentWatch(Access access) {
         return new Problem(
                 "SILENT_WATCH",
-                "Watches of " + access.server()
-                        + " report no changes, so this node keeps listing all Leases.",
+                "Watches of " + access.server() + " report no changes, so this node keeps listing all Leases.",
                 "Switch off buffering in the proxy before the API server, or check the server's load.");
     }
 

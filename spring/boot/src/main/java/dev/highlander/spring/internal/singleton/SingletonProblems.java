@@ -163,7 +163,9 @@ final class SingletonProblems {
     static SetupException badSingleton(String origin, RuntimeException why) {
         String reason = String.valueOf(why.getMessage());
         return problem(
-                origin + " can't be run: " + reason + (reason.matches("(?s).*[.?]") ? "" : "."), "Change what @ClusterSingleton or ChildSpec says.", why);
+                origin + " can't be run: " + reason + (reason.matches("(?s).*[.?]") ? "" : "."),
+                "Change what @ClusterSingleton or ChildSpec says.",
+                why);
     }
 
     private static SetupException problem(String what, String remedy) {
