@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 class JobMachine {
     private static final long READ_AGAIN_MILLIS = 500;
+    /** A write that takes no longer than this, or than the lease, has met no outage. Lock files have no lease. */
+    private static final long SLOW_WRITE_MILLIS = 5000;
 
     private final JobTerm term;
     private final Takeover takeover;
@@ -152,7 +154,7 @@ class JobMachine {
 
     /** After an outage of the store, a later tick may be due, and the record would show a wrong beginning. */
     boolean isStale(RunRecord run, long now) {
-        return now - run.began().orElseThrow().toEpochMilli() > term.lease();
+        return now - run.began().orElseThrow().toEpochMilli() > Math.max(term.lease(), SLOW_WRITE_MILLIS);
     }
 
     /** Answers a write that found another record than the one it expected. */
