@@ -47,7 +47,6 @@ import org.junit.jupiter.api.function.Executable;
 @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
 class StoreDrillIT {
     private static final int FAULTS = Integer.getInteger("drills.faults", 150);
-    private static final Lease LEASE = Lease.of(Duration.ofSeconds(Long.getLong("drills.lease", 2)));
 
     private static final List<Fault> OF_NODES = List.of(
             SIGTERM,
@@ -79,6 +78,11 @@ class StoreDrillIT {
                 case REDIS -> List.of(FLUSH, FLUSH, FLUSH, OLD_DUMP, OLD_DUMP, OLD_DUMP, OLD_DUMP);
                 case SENTINEL -> List.of(SPLIT, SPLIT, CRASH, FLUSH, FLUSH, SIGTERM, SIGTERM);
             };
+        }
+
+        /** A busy API server needs longer for its answers. */
+        Lease lease() {
+            return Lease.of(Duration.ofSeconds(Long.getLong("drills.lease", this == KUBERNETES ? 4 : 2)));
         }
 
         void assumeInstalled() {
@@ -115,7 +119,8 @@ class StoreDrillIT {
                 List<Fault> round = new ArrayList<>(OF_NODES);
                 round.addAll(setUp.faults());
                 List<Fault> faults = Fault.each((FAULTS + round.size() - 1) / round.size(), seed, round);
-                Future<Verdict> verdict = threads.submit(() -> run(setUp.toString(), setUp.start(), faults));
+                Future<Verdict> verdict =
+                        threads.submit(() -> run(setUp.toString(), setUp.start(), setUp.lease(), faults));
                 checks.add(() -> Drills.assertNeverTwo(verdict.get(), faults));
             }
             assertAll(checks);
@@ -133,23 +138,24 @@ class StoreDrillIT {
         // A holder that loses its connection during a split finds no Sentinel, and stops. On a busy machine that may
         // hide one overlap.
         List<Fault> faults = List.of(SPLIT, SPLIT, SPLIT);
+        Site site = new SentinelSite(url -> url.replace("&servers=3", ""));
 
-        Verdict verdict = run("no-majority", new SentinelSite(url -> url.replace("&servers=3", "")), faults);
+        Verdict verdict = run("no-majority", site, SetUp.SENTINEL.lease(), faults);
 
         assertThat(verdict.overlapsAfter(SPLIT)).isNotEmpty();
     }
 
     /** Each fault waits until one copy runs, and so does the end of the drill. */
-    private Verdict run(String title, Site site, List<Fault> faults) throws InterruptedException {
+    private Verdict run(String title, Site site, Lease lease, List<Fault> faults) throws InterruptedException {
         Path logs = Drills.logs(title);
-        Cluster.Setup setup = new Cluster.Setup(UrlNode.class, Mode.CAREFUL_TASK, LEASE, logs);
+        Cluster.Setup setup = new Cluster.Setup(UrlNode.class, Mode.CAREFUL_TASK, lease, logs);
         System.out.println("Faults on " + title + ": seed " + seed + ", logs in " + logs);
         try (site;
                 Cluster cluster = Cluster.start(site, setup, Listener.none())) {
             try {
                 Drill.on(cluster, seed).run(faults);
             } finally { // a drill that got stuck still shows whether two ran
-                String heading = title + ", lease " + LEASE.length().toSeconds() + " s, seed " + seed;
+                String heading = title + ", lease " + lease.length().toSeconds() + " s, seed " + seed;
                 System.out.println(Report.of(heading, cluster.verdict()));
             }
             return cluster.verdict();
