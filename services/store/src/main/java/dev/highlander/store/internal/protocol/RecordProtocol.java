@@ -369,6 +369,10 @@ public class RecordProtocol {
         return isReady;
     }
 
+    public boolean isClosing() {
+        return isClosing;
+    }
+
     /** Whether the node has closed, and has nothing more to write. */
     public boolean isFinished() {
         return isClosing && !keys.holdsAny() && (failedWhileClosing || (run == null && ended.isEmpty()));

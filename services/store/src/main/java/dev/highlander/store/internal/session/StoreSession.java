@@ -151,7 +151,10 @@ final class StoreSession {
             timer = work.at(protocol.wakeAt(), this::step);
         }
         actions.forEach(this::carryOut);
-        conditions.become(troubles.condition(wasReady && notesRead == notesWanted, store.warning()), telling::execute);
+        if (!protocol.isClosing()) { // the end of the run is then no trouble
+            boolean isReady = wasReady && notesRead == notesWanted;
+            conditions.become(troubles.condition(isReady, store.warning()), telling::execute);
+        }
         if (protocol.isFinished()) {
             end();
         }
