@@ -93,8 +93,9 @@ public final class ServiceUrl {
                         : "It has these: " + String.join(", ", new TreeSet<>(provider.settings())) + ".");
     }
 
+    /** After a mistyped separator, a name or a value can end with the next parameter, which may be a secret. */
     private static String printable(String text) {
-        return text.replaceAll("\\p{Cntrl}", "?");
+        return text.replaceAll("\\p{Cntrl}", "?").replaceFirst("(?is)(password|secret)[=:].*", "$1…");
     }
 
     private static String decode(String text) {

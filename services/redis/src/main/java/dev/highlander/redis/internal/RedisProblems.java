@@ -63,7 +63,7 @@ final class RedisProblems {
     }
 
     private StoreException answered(String who, String error, boolean isSentinel) {
-        String said = who + " answered \"" + error.replaceFirst("(?s)(, with args| script: ).*", "") + "\".";
+        String said = who + " answered \"" + error.replaceFirst("(?s)(, with args|(?<! in) script: ).*", "") + "\".";
         if (error.matches("(?s)(WRONGPASS|NOAUTH|ERR AUTH|ERR Protocol error: unauthenticated).*")) {
             return refusal(
                     "LOGIN",
@@ -92,7 +92,7 @@ final class RedisProblems {
         }
         return error.matches("(?s)(LOADING|BUSY|NOREPLICAS|ERR max number of clients).*")
                 ? outage("UNAVAILABLE", said, TRIES_AGAIN, null)
-                : refusal("REFUSED", said, "Check the URL and the server's log. Highlander needs Redis 7 or Valkey.");
+                : refusal("REFUSED", said, "Check the server's log, and the URL: Sentinels need redis-sentinel://, and servers need redis://.");
     }
 
     private StoreException cluster() {
