@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "schema",
         customSynopsis = "highlander schema [--database NAME] [--namespace NAME] [--schema SCHEMA] [--lease TIME]"
                 + " [--grant-to ROLE[,ROLE]] [--job-records] [--flow-schema NAMESPACE]%n",
-        header = "Prints the statements that make the tables of highlander, or its rights in Kubernetes or Redis.",
+        header = "Prints the tables that highlander needs, or its rights in Kubernetes or Redis.",
         description = {
             "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
                     + " does not connect.",

@@ -127,7 +127,7 @@ public record ExplainReport(
         lines.add(
                 guarantee().tokensFence()
                         ? "  Tokens fence: HIGHLANDER_TOKEN grows with each term, and a resource may refuse a smaller one."
-                        : "  Tokens do not fence: they grow while the cluster is whole.");
+                        : "  Tokens do not fence: two holders can have tokens in any order.");
         lines.add("");
         lines.add(
                 "What happens to the node that runs it, what becomes of its copy, and when the next one starts at most");

@@ -22,7 +22,7 @@ final class Problems {
                     "The namespace " + access.namespace() + " of Kubernetes does not exist, or is being deleted.",
                     "Create it, or correct the setting " + Access.NAMESPACE + ".");
         }
-        if (reply.status() == 401) {
+        if (reply.status() == 401 || (reply.status() == 403 && reply.body().text("message").contains("system:anonymous"))) {
             return refusal(
                     "UNAUTHORIZED",
                     answer,
@@ -47,7 +47,7 @@ final class Problems {
         if (reply.status() >= 500) {
             return StoreException.outage(new Problem("UNREACHABLE", answer, TRIES_AGAIN), null);
         }
-        return reply.body().text("kind").equals("Status")
+        return reply.body().text("kind").equals("Status") && reply.status() != 404
                 ? refusal("REJECTED", answer, "Check the cluster's quotas and admission policies for Leases.")
                 : refusal(
                         "NOT_KUBERNETES",
