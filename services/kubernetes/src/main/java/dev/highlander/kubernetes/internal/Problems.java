@@ -22,7 +22,8 @@ final class Problems {
                     "The namespace " + access.namespace() + " of Kubernetes does not exist, or is being deleted.",
                     "Create it, or correct the setting " + Access.NAMESPACE + ".");
         }
-        if (reply.status() == 401 || (reply.status() == 403 && reply.body().text("message").contains("system:anonymous"))) {
+        if (reply.status() == 401
+                || (reply.status() == 403 && reply.body().text("message").contains("system:anonymous"))) {
             return refusal(
                     "UNAUTHORIZED",
                     answer,

@@ -92,7 +92,10 @@ final class RedisProblems {
         }
         return error.matches("(?s)(LOADING|BUSY|NOREPLICAS|ERR max number of clients).*")
                 ? outage("UNAVAILABLE", said, TRIES_AGAIN, null)
-                : refusal("REFUSED", said, "Check the server's log, and the URL: Sentinels need redis-sentinel://, and servers need redis://.");
+                : refusal(
+                        "REFUSED",
+                        said,
+                        "Check the server's log, and the URL: Sentinels need redis-sentinel://, and servers need redis://.");
     }
 
     private StoreException cluster() {

@@ -78,9 +78,12 @@ final class RedisUrl {
         int colon = userInfo.indexOf(':');
         Optional<String> user = decode(userInfo.substring(0, Math.max(colon, 0)));
         Optional<String> password = decode(userInfo.substring(colon + 1));
-        if (colon < 0 && password.isPresent() && url.get("password").or(() -> url.get("password-file")).isPresent()) {
-            throw new IllegalArgumentException("A log-in without a colon counts as a password, and the URL has another one."
-                    + " For a user, write a colon after the name, or give the setting user.");
+        if (colon < 0
+                && password.isPresent()
+                && url.get("password").or(() -> url.get("password-file")).isPresent()) {
+            throw new IllegalArgumentException(
+                    "A log-in without a colon counts as a password, and the URL has another one."
+                            + " For a user, write a colon after the name, or give the setting user.");
         }
         login = login(
                 once("user", user, url.get("user")),
