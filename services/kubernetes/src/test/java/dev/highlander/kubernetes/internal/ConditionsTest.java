@@ -139,23 +139,19 @@ class ConditionsTest extends Scene {
         String issued = server.create(
                 namespace + "/serviceaccounts/app/token",
                 "{\"spec\":{\"boundObjectRef\":{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"name\":\"anchor\"}}}");
-        rotate(tenant, Json.parse(issued).text("status", "token"));
-        KubernetesProxy proxy = proxy();
-        Highlander node = node("a", proxy.url(tenant));
+        String first = Json.parse(issued).text("status", "token");
+        rotate(tenant, first);
+        Highlander node = node("a", tenant.url());
         nextStart();
 
         rotate(tenant, lasting);
         administer("DELETE", namespace + "/secrets/anchor", "");
 
-        // The server remembers a valid token for some seconds. After the 401, the same heartbeat arrives again.
-        await().until(() -> {
-            List<String> beats = proxy.requests().stream()
-                    .filter(Request::isWrite)
-                    .map(Request::body)
-                    .toList();
-            return beats.stream().distinct().count() < beats.size();
-        });
-        awaitChecks(node, 2);
+        // The server remembers a valid token for some seconds.
+        String review = "{\"spec\":{\"token\":\"" + first + "\"}}";
+        await().until(() -> server.create("/apis/authentication.k8s.io/v1/tokenreviews", review)
+                .contains("invalidated"));
+        awaitChecks(node, 3);
         assertThat(starts).isEmpty();
         assertThat(running).hasValue(1);
     }
