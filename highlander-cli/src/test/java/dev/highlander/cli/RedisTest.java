@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,7 +65,7 @@ class RedisTest {
                 Highlander node = Highlander.connect(LockSettings.of(server.url())
                         .node(Node.named("web-1"))
                         .lease(Lease.of(Duration.ofSeconds(8))))) {
-            var unused = node.whenStuck(WhenStuck.REPORT).run("relay", term -> Thread.sleep(Long.MAX_VALUE));
+            var unused = node.whenStuck(WhenStuck.REPORT).run("relay", term -> new CountDownLatch(1).await());
 
             await().atMost(Duration.ofSeconds(90))
                     .pollInterval(Duration.ofSeconds(2))
