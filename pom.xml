@@ -55,6 +55,8 @@
     <highlander.majors>ends</highlander.majors>
     <highlander.soak.events>0</highlander.soak.events>
     <test.options></test.options>
+    <!-- A database or a process may write a last file while JUnit deletes its folder. That is no failure of the test. -->
+    <junit.parameters>junit.jupiter.tempdir.deletion.strategy.default=org.junit.jupiter.api.io.TempDirDeletionStrategy$IgnoreFailures</junit.parameters>
     <!-- A test's JVM ends before the C2 compiler pays off. -->
     <argLine>
       -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtest.log=${test.log} ${test.options}
@@ -254,6 +256,7 @@
           <excludedGroups>${tests.without.tag}</excludedGroups>
           <!-- No lines for each test class, only the totals. -->
           <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
+          <properties><configurationParameters>${junit.parameters}</configurationParameters></properties>
         </configuration>
       </plugin>
 
@@ -265,6 +268,7 @@
           <groups>${tests.with.tag}</groups>
           <excludedGroups>${tests.without.tag}</excludedGroups>
           <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
+          <properties><configurationParameters>${junit.parameters}</configurationParameters></properties>
           <runOrder>${surefire.runOrder}</runOrder>
           <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
           <!-- The classes, not the jar: the same class path as the unit tests. -->
