@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.highlander.ScriptedLocks.ScriptedHold;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Hold;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.supervisor.Child;
@@ -103,6 +104,23 @@ class SingletonRunnerTest {
         singleton.close();
         assertThat(second.awaitReleased()).isTrue();
         assertThat(second.ending).isEqualTo("closed");
+    }
+
+    @Test
+    void a_lock_service_is_told_that_a_term_never_started_even_after_one_that_did() throws Exception {
+        Singleton singleton = start(sleeper());
+        Claimant claimant = locks.nextClaim();
+        ScriptedHold first = locks.grantTo(claimant);
+        assertThat(singleton.awaitRunning(LONG)).isTrue();
+        singleton.stepDown(Duration.ZERO);
+        assertThat(first.awaitReleased()).isTrue();
+
+        ScriptedHold second = new ScriptedHold(Long.MAX_VALUE);
+        claimant.granted(second);
+        singleton.close();
+
+        assertThat(second.awaitReleased()).isTrue();
+        assertThat(second.ending).isEqualTo(Hold.NOT_STARTED);
     }
 
     @Test

@@ -182,7 +182,7 @@ final class DoubleClaim implements Claim, Claimant {
         }
 
         void releaseUnlessTold() {
-            release(true, Hold::release);
+            release(true, hold -> hold.release(NOT_STARTED));
         }
 
         /**

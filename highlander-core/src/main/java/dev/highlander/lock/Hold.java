@@ -4,6 +4,12 @@ import java.util.OptionalLong;
 
 /** A key that this node holds. All methods may be called from any thread and return at once, without I/O. */
 public interface Hold {
+    /**
+     * The {@linkplain #release(String) ending} of a hold under which nothing has started, and nothing will. The lock service may leave
+     * that term out of {@linkplain #previousToken() previous tokens}.
+     */
+    String NOT_STARTED = "not started";
+
     Key key();
 
     /**

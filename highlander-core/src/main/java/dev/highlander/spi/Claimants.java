@@ -47,7 +47,10 @@ public final class Claimants {
         this(work::execute, telling::execute, withdrawn, (ending, hold) -> released.accept(hold));
     }
 
-    /** Accepts any executors that run their work in order. {@code released} also gets a few words on how the term ended. */
+    /**
+     * Accepts any executors that run their work in order. {@code released} also gets a few words on how the term ended, which may be
+     * {@link Hold#NOT_STARTED}.
+     */
     public Claimants(Executor work, Executor telling, LongConsumer withdrawn, ObjLongConsumer<String> released) {
         this.work = work;
         this.telling = telling;
@@ -108,7 +111,7 @@ public final class Claimants {
         /** Tells the claimant of its grant, or releases the hold if the claim is withdrawn. */
         void offer() {
             if (claim.isWithdrawn) {
-                release();
+                release(NOT_STARTED);
             } else {
                 tellGranted();
             }
@@ -178,7 +181,7 @@ public final class Claimants {
     private @Nullable Granted add(long claim, long hold, Trust trust, long startNotBefore) {
         Queued of = claims.get(claim);
         if (of == null) {
-            takeBack(hold, "stopped");
+            takeBack(hold, Hold.NOT_STARTED);
             return null;
         }
         Granted granted = new Granted(hold, of, trust, startNotBefore);

@@ -245,6 +245,38 @@ abstract class JobsContract {
         assertThat(isEverKnown).as("some hold names the term just before").isTrue();
     }
 
+    /** Whether the service leaves terms that {@linkplain Hold#NOT_STARTED never started} out of previous tokens. False by default. */
+    protected boolean leavesOutUnusedTerms() {
+        return false;
+    }
+
+    @Test
+    void a_term_that_never_started_is_not_the_previous_one() throws Exception {
+        Assumptions.assumeTrue(leavesOutUnusedTerms(), "this service counts terms that never started");
+        Locks a = open("a");
+        Locks b = open("b");
+        Key key = key("report");
+        Recorder first = claim(a, key);
+        Hold ran = first.awaitStartable();
+        Recorder second = claim(b, key);
+        awaitStandby(b, key);
+        first.end();
+        Hold unused = second.awaitStartable();
+        Recorder third = claim(a, key);
+        awaitStandby(a, key);
+
+        second.withdraw();
+        unused.release(Hold.NOT_STARTED);
+
+        assertThat(unused.previousToken()).hasValue(ran.token());
+        assertThat(third.awaitStartable().previousToken()).hasValue(ran.token());
+    }
+
+    /** Returns when a node has looked at {@code key}, which another node holds. It has then got a key that it claimed later. */
+    private void awaitStandby(Locks locks, Key key) throws InterruptedException {
+        claim(locks, key(key + " beside " + locks.node().name())).awaitStartable();
+    }
+
     /** Skips the test unless the service stores records of jobs. */
     private JobRecords records(Locks locks) throws InterruptedException {
         awaitReady(locks);

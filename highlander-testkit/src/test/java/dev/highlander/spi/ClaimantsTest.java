@@ -69,7 +69,7 @@ class ClaimantsTest implements Claimant {
         claimants.startable(HOLD, 42);
         work();
 
-        assertThat(seen).containsExactly("withdrawn", "released 7: stopped");
+        assertThat(seen).containsExactly("withdrawn", "released 7: not started");
     }
 
     @Test
@@ -79,7 +79,7 @@ class ClaimantsTest implements Claimant {
 
         assertThat(claimants.settling(number, HOLD, trust, 500)).isNull();
         work();
-        assertThat(seen).containsExactly("withdrawn", "released 7: stopped");
+        assertThat(seen).containsExactly("withdrawn", "released 7: not started");
     }
 
     @Override

@@ -529,6 +529,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
     }
 
     private void startChild() {
+        tenure.isUsed = true;
         ChildUnderTerm next;
         try {
             ChildUnderTerm before = child;
@@ -671,6 +672,8 @@ public final class SingletonRunner implements Child, LocalSingleton {
         private volatile @Nullable Hold incoming;
 
         private volatile boolean withdrawn;
+        /** Whether a child was started under {@link #hold}. */
+        private boolean isUsed;
 
         @Override
         public void granted(Hold granted) {
@@ -679,14 +682,15 @@ public final class SingletonRunner implements Child, LocalSingleton {
                 incoming = null;
                 if (!withdrawn && hold == null) {
                     hold = granted;
+                    isUsed = false;
                     disturbances = new LeaseDisturbances();
                     handle(new Event.Granted());
                 } else {
-                    granted.release();
+                    granted.release(Hold.NOT_STARTED);
                 }
             });
             if (withdrawn) {
-                granted.release(); // the agenda may be closed, and never run the task above
+                granted.release(Hold.NOT_STARTED); // the agenda may be closed, and never run the task above
             }
         }
 
@@ -724,7 +728,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
             withdrawn = true;
             Hold late = incoming;
             if (late != null) {
-                late.release();
+                late.release(Hold.NOT_STARTED);
             }
         }
 
@@ -732,7 +736,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
             Hold present = hold;
             hold = null;
             if (present != null) {
-                present.release(ending);
+                present.release(isUsed ? ending : Hold.NOT_STARTED);
             }
         }
     }

@@ -159,7 +159,7 @@ final class ClusterProtocol {
             postponeGrants();
         } else {
             if (lineage != null && event instanceof Event.Released released) {
-                lineage.released(released.hold());
+                lineage.released(released.hold(), released.isUnused());
             }
             forMember.add(event);
             forRegistry.add(event);

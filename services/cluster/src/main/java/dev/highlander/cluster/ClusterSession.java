@@ -5,6 +5,7 @@ import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Hold;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
@@ -101,7 +102,10 @@ final class ClusterSession {
         this.work = time.agenda("highlander-cluster " + node);
         this.telling = time.agenda("highlander-cluster-claimants " + node);
         this.claimants = new Claimants(
-                work, telling, claim -> add(new Event.Withdrawn(claim)), hold -> add(new Event.Released(hold)));
+                work::execute,
+                telling::execute,
+                claim -> add(new Event.Withdrawn(claim)),
+                (ending, hold) -> add(new Event.Released(hold, ending.equals(Hold.NOT_STARTED))));
         TakeoverRehearsal.once(time);
         work.execute(this::join);
     }

@@ -9,8 +9,12 @@ sealed interface Event {
 
     record Withdrawn(long claim) implements Event {}
 
-    /** A claimant releases a hold: no child runs under it any more. */
-    record Released(long hold) implements Event {}
+    /** A claimant releases a hold: no child runs under it any more. {@code isUnused} is true only if none has started. */
+    record Released(long hold, boolean isUnused) implements Event {
+        Released(long hold) {
+            this(hold, false);
+        }
+    }
 
     /** A caller on this node wants to know the holder of a key. */
     record Asked(long question, ClusterKey key) implements Event {}

@@ -2,6 +2,7 @@ package dev.highlander.cluster;
 
 import dev.highlander.cluster.Action.Send;
 import dev.highlander.cluster.ClusterMessage.Ack;
+import dev.highlander.cluster.ClusterMessage.Change;
 import dev.highlander.cluster.ClusterMessage.Grants;
 import dev.highlander.cluster.ClusterMessage.Report;
 import dev.highlander.cluster.ClusterMessage.Revoked;
@@ -40,6 +41,8 @@ class Lineage {
     private static final Loss RUNNING = Loss.EXPIRED;
     /** The terms are the latest ones, and their coordinator leaves. */
     private static final Loss LEFT = Loss.DISCONNECTED;
+    /** The sender is about to release the terms, and has started no child under them. */
+    private static final Loss UNUSED = Loss.CONFLICT;
     /** The number of an {@link Ack} whose token is the highest that the sender has started. */
     private static final long STARTED = -1;
 
@@ -58,6 +61,7 @@ class Lineage {
     private final Map<ClusterKey, Latest> offered = new HashMap<>();
     private final Map<Long, Term> holds = new HashMap<>();
     private final Set<Long> withoutRound = new HashSet<>();
+    private final Set<Term> unused = new HashSet<>();
     private @Nullable Send firstReport;
     private long highestStarted;
 
@@ -112,6 +116,8 @@ class Lineage {
             inheritedFrom = revokes.view();
         } else if (kind == RUNNING && view != null && view.id().equals(revokes.view())) {
             read(revokes).forEach(this::running);
+        } else if (kind == UNUSED && view != null && view.id().equals(revokes.view())) {
+            read(revokes).forEach(this::leaveOut);
         }
         return true;
     }
@@ -126,8 +132,18 @@ class Lineage {
         ofThisView.put(key, other == null || other.token == term.token ? term : new Latest(NOBODY, UNKNOWN, UNKNOWN));
     }
 
-    void released(long hold) {
-        holds.remove(hold);
+    private void leaveOut(ClusterKey key, Latest term) {
+        Latest latest = ofThisView.get(key);
+        if (latest != null && latest.token == term.token) {
+            ofThisView.put(key, new Latest(NOBODY, latest.previous, UNKNOWN));
+        }
+    }
+
+    void released(long hold, boolean isUnused) {
+        Term term = holds.remove(hold);
+        if (term != null && isUnused) {
+            unused.add(term);
+        }
     }
 
     /** Forgets all views, because this node has another address in any later one. */
@@ -220,6 +236,8 @@ class Lineage {
                 granting(send.to(), grants, amended);
             } else if (action instanceof Send send && send.message() instanceof Report report && report.number() == 1) {
                 reporting(send, amended);
+            } else if (action instanceof Send send && send.message() instanceof Change change) {
+                releasing(send.to(), change, amended);
             } else if (action instanceof Action.Trusted trusted && !withoutRound.isEmpty()) {
                 completed(trusted.holds(), amended);
             }
@@ -256,10 +274,24 @@ class Lineage {
     private void reporting(Send report, List<Action> actions) {
         firstReport = report;
         offered.clear();
+        unused.clear();
         withoutRound.clear();
         withoutRound.addAll(holds.keySet());
         if (ownsChannel) {
             actions.add(new Send(report.to(), new Ack(report.message().view(), STARTED, highestStarted)));
+        }
+    }
+
+    /** A member also releases a term that it was granted just after it withdrew its claim. */
+    private void releasing(Peer coordinator, Change change, List<Action> actions) {
+        Map<ClusterKey, Latest> terms = new HashMap<>();
+        for (Term term : change.releases()) {
+            if (unused.remove(term) || wasDropped(term.token(), highestStarted)) {
+                terms.put(term.key(), new Latest(NOBODY, term.token(), UNKNOWN));
+            }
+        }
+        if (!terms.isEmpty()) {
+            actions.add(new Send(coordinator, write(change.view(), UNUSED, terms)));
         }
     }
 

@@ -13,6 +13,11 @@ final class ClusterLocksContractTest extends LocksContract {
     private final Loopback network = new Loopback();
 
     @Override
+    protected boolean leavesOutUnusedTerms() {
+        return true;
+    }
+
+    @Override
     protected Duration patience() {
         return Duration.ofMinutes(2);
     }

@@ -221,7 +221,7 @@ final class SimWorld {
             SimChild child =
                     new SimChild(granted.key(), granted.claim(), granted.hold(), granted.token(), granted.trust());
             if (!node.claims.containsKey(granted.claim()) || node.isOver(child)) {
-                act(node, new Event.Released(granted.hold()));
+                act(node, new Event.Released(granted.hold(), true));
                 return;
             }
             log(node + " starts " + child.key + " " + child.token);

@@ -50,6 +50,11 @@ abstract class JdbcContract extends LocksContract {
     }
 
     @Override
+    protected boolean leavesOutUnusedTerms() {
+        return true;
+    }
+
+    @Override
     protected Duration patience() {
         return Duration.ofMinutes(2);
     }

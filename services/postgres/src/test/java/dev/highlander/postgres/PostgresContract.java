@@ -30,6 +30,11 @@ abstract class PostgresContract extends LocksContract {
     }
 
     @Override
+    protected boolean leavesOutUnusedTerms() {
+        return true;
+    }
+
+    @Override
     protected Duration patience() {
         return Nodes.PATIENCE;
     }

@@ -19,6 +19,11 @@ class MemoryContractTest extends LocksContract {
     private final MemoryStore store = new MemoryStore();
 
     @Override
+    protected boolean leavesOutUnusedTerms() {
+        return true;
+    }
+
+    @Override
     protected Locks open(String node, Namespace namespace) {
         return new StoreService(namespace) {
             @Override

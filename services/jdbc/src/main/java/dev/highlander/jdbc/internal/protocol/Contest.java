@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The claims of this node for one key, in the order in which they get it, and the present hold. */
@@ -19,7 +20,7 @@ final class Contest {
     String lastHolder;
 
     /** A key of this node, from the reply to its take to its release. */
-    record Tenure(long id, long claim, Contest contest, Run run, long token) {}
+    record Tenure(long id, long claim, Contest contest, Run run, long token, OptionalLong previous) {}
 
     Contest(String key, String name) {
         this.key = key;

@@ -7,8 +7,12 @@ public sealed interface Event {
 
     record Withdraw(long claim) implements Event {}
 
-    /** The child has stopped, or was never started. */
-    record Release(long hold) implements Event {}
+    /** The child has stopped, or was never started. {@code isUnused} is true only in the second case. */
+    record Release(long hold, boolean isUnused) implements Event {
+        public Release(long hold) {
+            this(hold, false);
+        }
+    }
 
     /** A caller on this node has a question that is not part of the protocol. */
     record Ask(Request.Question question) implements Event {}

@@ -101,6 +101,11 @@ final class Mailbox {
                 .orElse(null);
     }
 
+    /** Whether a text waits for its first attempt. */
+    boolean hasUntried() {
+        return isPolled && !skips && unconfirmed == null && !waiting.isEmpty();
+    }
+
     /** Records that the database has confirmed the texts that were sent. */
     void said() {
         unconfirmed = null;

@@ -5,6 +5,7 @@ import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import dev.highlander.lock.Loss;
 import dev.highlander.spi.Moment;
+import dev.highlander.spi.UnusedTerms;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,7 +13,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -38,6 +38,7 @@ public final class TableProtocol {
     private final Beats beats;
     private final Mailbox mailbox;
     private final Setbacks setbacks;
+    private final UnusedTerms unused = new UnusedTerms();
 
     private final Map<String, Contest> contests = new HashMap<>();
     private final Map<Long, Contest> claims = new HashMap<>();
@@ -51,6 +52,9 @@ public final class TableProtocol {
     private final SortedMap<String, Long> free = new TreeMap<>();
     /** Keys that the present run must still release in the table, with the tokens of their terms. */
     private final SortedMap<String, Long> givenUp = new TreeMap<>();
+
+    /** The previous tokens for the take that is under way. A claim may be gone by the time of the reply. */
+    private final Map<String, OptionalLong> previousTokens = new HashMap<>();
 
     private @Nullable Run run;
     /** Runs that have ended, but whose rows may still exist. */
@@ -114,7 +118,7 @@ public final class TableProtocol {
         } else if (event instanceof Event.Withdraw withdraw) {
             withdraw(withdraw.claim());
         } else if (event instanceof Event.Release release) {
-            release(release.hold());
+            release(release.hold(), release.isUnused());
         } else if (event instanceof Event.Ask ask) {
             questions.put(ask.question().number(), ask.question());
         } else if (event instanceof Event.Recall) {
@@ -211,7 +215,7 @@ public final class TableProtocol {
         }
     }
 
-    private void release(long hold) {
+    private void release(long hold, boolean isUnused) {
         Tenure held = holds.remove(hold);
         if (held == null) {
             return;
@@ -223,9 +227,15 @@ public final class TableProtocol {
             contest.claims.add(held.claim()); // other claims of this process come first
         }
         if (held.run() == run) {
-            givenUp.put(contest.key, held.token());
+            giveUp(contest.key, held.token(), isUnused ? held.previous() : OptionalLong.empty());
         }
         reopen(contest);
+    }
+
+    /** {@code passedOn} is the previous token of a term that never started. */
+    private void giveUp(String key, long token, OptionalLong passedOn) {
+        givenUp.put(key, token);
+        passedOn.ifPresent(previous -> mailbox.send(unused.own(key, token, previous)));
     }
 
     private void reopen(Contest contest) {
@@ -266,6 +276,7 @@ public final class TableProtocol {
         givenUp.clear();
         free.clear();
         setbacks.clear();
+        unused.forget();
         contests.forEach((key, contest) -> unknown.put(key, contest.name)); // the next server may have lost these rows
         contests.values().forEach(contest -> contest.lastHolder = null);
         countDiffers = false;
@@ -306,6 +317,9 @@ public final class TableProtocol {
     }
 
     private @Nullable Request next() {
+        if (run != null && !givenUp.isEmpty() && mailbox.hasUntried() && !isBeatFirst(run)) {
+            return mailbox.next(now.at()); // the next holder has to hear a text about a key before it takes the key
+        }
         if (closing && run != null && rules.mayLeave(holds.size())) {
             end(run, Loss.DISCONNECTED);
         }
@@ -332,7 +346,7 @@ public final class TableProtocol {
 
     /** The caller must send the returned request, because {@link Mailbox#next} returns some requests only once. */
     private @Nullable Request nextQuestion(Run present) {
-        boolean beatsFirst = present.holds > 0 && now.at() >= beatAt; // a child depends on the heartbeat
+        boolean beatsFirst = isBeatFirst(present);
         for (Request question : questions.values()) {
             if (!(question instanceof Request.Load)) {
                 return question;
@@ -342,6 +356,11 @@ public final class TableProtocol {
             }
         }
         return beatsFirst || !allows(Request.AboutTexts.class) ? null : mailbox.next(now.at());
+    }
+
+    /** Whether a heartbeat is due on which a child depends. */
+    private boolean isBeatFirst(Run present) {
+        return present.holds > 0 && now.at() >= beatAt;
     }
 
     private List<Long> loads() {
@@ -417,9 +436,11 @@ public final class TableProtocol {
         SortedMap<String, Long> due = new TreeMap<>(free);
         due.keySet().removeIf(key -> now.at() < contest(key).leftUntil || givenUp.containsKey(key));
         SortedMap<String, Tokens> keys = new TreeMap<>();
+        previousTokens.clear();
         setbacks.batch(Request.Take.class, due, now.at())
                 .forEach((key, seen) ->
                         keys.put(key, new Tokens(seen, rules.nextToken(seen, now.wallMicros() / 1000))));
+        keys.forEach((key, tokens) -> previousTokens.put(key, previousToken(present, contest(key), tokens.seen())));
         return keys.isEmpty()
                 ? null
                 : new Request.Take(present.id, present.server.incarnation(), present.lowestBeat, keys);
@@ -467,7 +488,9 @@ public final class TableProtocol {
             polled(nodes.rows(), done.sent);
             mailbox.polled(nodes.texts());
         } else if (done.request instanceof Request.Hear && reply instanceof Reply.Texts heard) {
-            mailbox.heard(heard.rows(), now.at()).forEach(text -> actions.add(new Action.Told(text)));
+            mailbox.heard(heard.rows(), now.at()).stream()
+                    .filter(text -> !unused.hear(text))
+                    .forEach(text -> actions.add(new Action.Told(text)));
         } else if (done.request instanceof Request.Forget forget && reply instanceof Reply.Rows) {
             mailbox.forgotten(forget.sender(), forget.upTo());
         } else if (done.request instanceof Request.Fence fence && reply instanceof Reply.Rows) {
@@ -652,10 +675,9 @@ public final class TableProtocol {
      * A failover may have lost later terms than the row shows. The row's token is certain only if the key has had a holder on this
      * incarnation of the server, because each later term has then changed the row.
      */
-    private static OptionalLong previousToken(Run present, Contest contest, Request.Take take) {
+    private OptionalLong previousToken(Run present, Contest contest, long seen) {
         return present.sharesServerWith(contest.lastHolder)
-                ? OptionalLong.of(
-                        Objects.requireNonNull(take.keys().get(contest.key)).seen())
+                ? OptionalLong.of(unused.skip(contest.key, seen))
                 : OptionalLong.empty();
     }
 
@@ -666,17 +688,17 @@ public final class TableProtocol {
         }
         for (Map.Entry<String, Long> each : taken.entrySet()) {
             Contest contest = contests.get(each.getKey());
+            OptionalLong previous = previousTokens.getOrDefault(each.getKey(), OptionalLong.empty());
             if (contest == null || !contest.isOpen()) {
-                givenUp.put(each.getKey(), each.getValue());
+                giveUp(each.getKey(), each.getValue(), previous);
                 continue;
             }
-            Tenure held = new Tenure(++lastHold, contest.claims.element(), contest, run, each.getValue());
+            Tenure held = new Tenure(++lastHold, contest.claims.element(), contest, run, each.getValue(), previous);
             contest.held = held;
             run.holds++;
             holds.put(held.id(), held);
             open.remove(contest.key);
-            actions.add(
-                    new Action.Grant(held.claim(), held.id(), run.id, held.token(), previousToken(run, contest, take)));
+            actions.add(new Action.Grant(held.claim(), held.id(), run.id, held.token(), previous));
             contest.lastHolder = run.id;
         }
     }

@@ -18,6 +18,7 @@ import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Hold;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
@@ -127,7 +128,10 @@ public final class JdbcSession {
         this.work = time.agenda("highlander-jdbc " + identity.name());
         this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
         this.claimants = new Claimants(
-                work, telling, claim -> handle(new Event.Withdraw(claim)), hold -> handle(new Event.Release(hold)));
+                work::execute,
+                telling::execute,
+                claim -> handle(new Event.Withdraw(claim)),
+                (ending, hold) -> handle(new Event.Release(hold, ending.equals(Hold.NOT_STARTED))));
         on(new Event.Tick());
     }
 

@@ -77,7 +77,10 @@ final class ExploreImage extends Image {
                     "Beats.rules",
                     "Setbacks.rules",
                     "Run.lowestBeat",
-                    "Run.unproven", // this and the next only decide about the previous token
+                    "Run.unproven", // this and the next four only decide about the previous token
+                    "TableProtocol.unused",
+                    "TableProtocol.previousTokens",
+                    "Tenure.previous",
                     "Contest.lastHolder",
                     "Beat.lowestBeat",
                     "Take.lowestBeat",

@@ -200,13 +200,14 @@ final class SimNode {
             return;
         }
         child.isOver = true;
+        boolean isUnused = !child.runs;
         if (!world.mistakes().releasesAfterTheChildIsDown()) {
             on(new Event.Release(child.hold));
             world.at(world.now() + world.lease() / 4, () -> awake(() -> down(child)));
             return;
         }
         down(child);
-        world.at(world.now() + world.delay(), () -> on(new Event.Release(child.hold)));
+        world.at(world.now() + world.delay(), () -> on(new Event.Release(child.hold, isUnused)));
         if (!world.mistakes().runsNoTokenAgain()) {
             world.at(world.now() + world.lease() / 4, () -> awake(() -> runAgain(child)));
         }

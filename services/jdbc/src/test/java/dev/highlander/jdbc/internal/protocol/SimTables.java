@@ -2,11 +2,14 @@ package dev.highlander.jdbc.internal.protocol;
 
 import dev.highlander.explore.SimJudge;
 import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
+import dev.highlander.jdbc.internal.protocol.Reply.TextRow;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +27,8 @@ final class SimTables {
     private final Deque<State> history = new ArrayDeque<>();
     private State state = new State(0, Map.of(), Map.of(), NOBODY, Set.of());
     private int starts = 1;
+    /** A failover loses none of these, so a text may outlive the term that it is about. */
+    private final List<TextRow> texts = new ArrayList<>();
 
     record KeyRow(String holder, long token) {}
 
@@ -94,7 +99,7 @@ final class SimTables {
             put(now, new NodeRow(row.run(), row.beat() + 1, beat.freed(), row.lease()));
             return new Reply.Rows(1);
         } else if (request instanceof Request.Poll) {
-            return new Reply.Nodes(state.nodes.values().stream().toList(), 0);
+            return new Reply.Nodes(state.nodes.values().stream().toList(), texts.size());
         } else if (request instanceof Request.Fence fence) {
             NodeRow row = state.nodes.get(fence.run());
             boolean stands = row != null && (row.beat() == fence.beat() || !rules.fenceComparesTheBeat());
@@ -119,6 +124,14 @@ final class SimTables {
             return new Reply.Rows(own(count.run()).size());
         } else if (request instanceof Request.ReadOwn own) {
             return new Reply.Keys(own(own.run()));
+        } else if (request instanceof Request.Say say) {
+            say.texts().forEach((number, text) -> texts.add(new TextRow(say.sender(), number, text)));
+            return new Reply.Rows(say.texts().size());
+        } else if (request instanceof Request.Hear) {
+            return new Reply.Texts(List.copyOf(texts));
+        } else if (request instanceof Request.Forget forget) {
+            texts.removeIf(row -> row.sender().equals(forget.sender()) && row.number() <= forget.upTo());
+            return new Reply.Rows(1);
         } else if (request instanceof Request.Settle settle) {
             if (settle.incarnation().equals(incarnation())) {
                 commit(new State(now, state.nodes, state.keys, settle.incarnation(), state.deleted));

@@ -22,6 +22,9 @@ public sealed interface Action {
     /** Extends the trust in all holds of this session, by a check that was sent at {@code sent}. */
     record Trust(Sent sent) implements Action {}
 
+    /** Sends a text to all nodes, before the request that follows. */
+    record Say(String text) implements Action {}
+
     /** Closes the socket, because the session is not reliable any more. */
     record Distrust(Problem why) implements Action {}
 

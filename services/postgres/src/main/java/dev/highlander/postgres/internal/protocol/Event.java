@@ -13,8 +13,12 @@ public sealed interface Event {
 
     record Withdraw(long claim) implements Event {}
 
-    /** The child is down, or was never started. */
-    record Release(long hold) implements Event {}
+    /** The child is down, or was never started. {@code isUnused} is true only in the second case. */
+    record Release(long hold, boolean isUnused) implements Event {
+        public Release(long hold) {
+            this(hold, false);
+        }
+    }
 
     /** All claims are withdrawn. The session stays until its last hold is given back. */
     record Close() implements Event {}

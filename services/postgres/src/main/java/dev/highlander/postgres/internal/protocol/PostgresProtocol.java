@@ -9,6 +9,7 @@ import dev.highlander.postgres.internal.protocol.LastHeard.Said;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
 import dev.highlander.postgres.internal.protocol.Tenures.Tenure;
 import dev.highlander.spi.Sent;
+import dev.highlander.spi.UnusedTerms;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -92,6 +93,7 @@ public class PostgresProtocol {
     private final Map<Long, LockId> claims = new HashMap<>();
     private final Tenures tenures;
     private final LastHeard lastHeard = new LastHeard();
+    private final UnusedTerms unused = new UnusedTerms();
     private final TrySchedule tries;
 
     private final Set<Long> lasting = new HashSet<>();
@@ -154,7 +156,7 @@ public class PostgresProtocol {
         } else if (event instanceof Event.Withdraw withdraw) {
             withdraw(withdraw.claim());
         } else if (event instanceof Event.Release release) {
-            release(release.hold());
+            release(release.hold(), release.isUnused());
         } else if (event instanceof Event.Close) {
             close();
         } else if (event instanceof Event.Connected session) {
@@ -210,9 +212,10 @@ public class PostgresProtocol {
         forgetIfIdle(lock, contest);
     }
 
-    private void release(long hold) {
+    private void release(long hold, boolean isUnused) {
         Tenure held = tenures.get(hold);
         if (held != null) {
+            held.isUsed &= !isUnused;
             giveUp(held);
         }
     }
@@ -263,7 +266,11 @@ public class PostgresProtocol {
     /** The token of the term before a startable hold, if no other term can have started a child in between. */
     public OptionalLong previousToken(long hold) {
         Tenure held = tenures.get(hold);
-        return held == null || held.previous == 0 ? OptionalLong.empty() : OptionalLong.of(held.previous);
+        return held == null || held.previous == 0 ? OptionalLong.empty() : OptionalLong.of(previous(held));
+    }
+
+    private long previous(Tenure held) {
+        return unused.skip(held.lock.wire(), held.previous);
     }
 
     /** The greatest token that others have announced for keys wanted here; empty if this node waits for no key. */
@@ -296,6 +303,7 @@ public class PostgresProtocol {
         if (!rules.evidenceOutlivesSession()) {
             lastHeard.forget();
         }
+        unused.forget();
         tries.noneSoon();
         for (Tenure held : tenures.all()) {
             if (held.phase() == Phase.GONE) {
@@ -333,6 +341,8 @@ public class PostgresProtocol {
             }
         } else if (message instanceof Message.Clean clean) {
             remember(clean.lock(), new Said(true, sender, clean.token(), null));
+        } else if (message instanceof Message.Say say) {
+            unused.hear(say.text());
         } else if (message instanceof Message.Ask) {
             toldUpTo = sender == backend ? toldUpTo : 0;
         } else if (message instanceof Message.Free free) {
@@ -449,7 +459,12 @@ public class PostgresProtocol {
         int batch = Math.max(BATCH, Math.min(LARGEST_BATCH, tenures.size() / PART));
         List<Tenure> clean = tenures.givenUp(batch, held -> rules.saysClean(held.phase()));
         if (!clean.isEmpty()) {
-            clean.forEach(held -> tenures.become(held, Phase.UNLOCKING));
+            for (Tenure held : clean) {
+                tenures.become(held, Phase.UNLOCKING);
+                if (!held.isUsed && held.previous != 0) {
+                    actions.add(new Action.Say(unused.own(held.lock.wire(), held.token, previous(held))));
+                }
+            }
             return new Request.Clean(termsOf(clean));
         }
         List<Tenure> unlock = tenures.givenUp(batch, held -> BEFORE_TERM.contains(held.phase()));
@@ -686,6 +701,7 @@ public class PostgresProtocol {
         for (Tenure held : tenures.in(Phase.ANNOUNCING)) {
             tenures.become(held, Phase.STARTABLE);
             if (!held.isGivenUp()) {
+                held.isUsed = true;
                 actions.add(new Action.Start(held.id, held.token));
             }
         }

@@ -39,6 +39,8 @@ final class Tenures {
         long previous;
         /** Whether the claimant has been notified of the grant. */
         boolean told;
+        /** Whether a child may have started. */
+        boolean isUsed;
 
         private Phase phase = Phase.GRANTED;
         private boolean givenUp;

@@ -68,6 +68,7 @@ public final class Conversation {
     private Trust trust;
     private final Queue<Long> questions = new ArrayDeque<>();
     private ObjIntConsumer<String> texts = (text, sender) -> {};
+    private Consumer<String> say = text -> {};
     private @Nullable Applications applications;
     /** The claimed keys that have names; null after a change. The map is replaced, never changed. */
     private @Nullable Map<LockId, Key> namedKeys;
@@ -96,8 +97,13 @@ public final class Conversation {
         applications = others;
     }
 
-    /** {@code listener} gets each text of {@link dev.highlander.lock.Messages} that arrives, and the backend that sent it. */
-    void listenToTexts(ObjIntConsumer<String> listener) {
+    /**
+     * Connects this to the texts of {@link dev.highlander.lock.Messages}.
+     *
+     * @param listener gets each text that arrives, and the backend that sent it
+     */
+    void exchangeTexts(Consumer<String> sender, ObjIntConsumer<String> listener) {
+        say = sender;
         texts = listener;
     }
 
@@ -127,7 +133,7 @@ public final class Conversation {
         if (about != null && keysByLock.containsKey(about.lock)) {
             endings.put(about.lock, ending);
         }
-        on(new Event.Release(hold));
+        on(new Event.Release(hold, ending.equals(Hold.NOT_STARTED)));
     }
 
     /** The key of a held lock. */
@@ -350,6 +356,8 @@ public final class Conversation {
                         startable.hold(),
                         (hold, about) -> new Granted(about.hold, about.lock, Optional.of(time.instant())));
                 claimants.startable(startable.hold(), startable.token(), protocol.previousToken(startable.hold()));
+            } else if (action instanceof Action.Say text) {
+                say.accept(text.text());
             } else if (action instanceof Action.Lose lost) {
                 claimants.lost(lost.hold(), lost.why());
             } else if (action instanceof Action.Trust check) {

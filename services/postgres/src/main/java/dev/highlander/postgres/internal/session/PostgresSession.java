@@ -154,7 +154,7 @@ public final class PostgresSession implements Runnable {
         this.conversation = new Conversation(lease, time, protocol, this::post, this::confirmed);
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
         this.nodeNotes = new NodeNotes(settings, time, notes::read);
-        conversation.listenToTexts((text, sender) -> messages.arrived(text, () -> roleOf(sender)));
+        conversation.exchangeTexts(this::send, (text, sender) -> messages.arrived(text, () -> roleOf(sender)));
         this.applications = application == null ? null : new Applications(application, settings.namespace());
         if (applications != null) {
             conversation.watchFor(applications);

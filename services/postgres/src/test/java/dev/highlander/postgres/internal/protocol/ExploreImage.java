@@ -73,7 +73,7 @@ final class ExploreImage extends Image {
         rule(SKIP, "ExploreSingleton.nanos", "ExploreSingleton.outside", "ExploreSingleton.claim");
         rule(SKIP, "PostgresProtocol.lease", "Tenures.leaseLock", "TrySchedule.lease", "TrySchedule.random");
         rule(SKIP, "Conversation.lease", "Conversation.time", "Conversation.confirmed");
-        rule(SKIP, "Conversation.texts");
+        rule(SKIP, "Conversation.texts", "Conversation.say");
         rule(
                 SKIP,
                 "Trust.time",
@@ -91,6 +91,7 @@ final class ExploreImage extends Image {
         rule(SKIP, "LastHeard.latest", "LastHeard.runners");
         // Only jobs read it.
         rule(SKIP, "Tenure.previous", "ServiceHold.previousToken", "LedgerRow.token");
+        rule(SKIP, "Tenure.isUsed", "PostgresProtocol.unused");
         // What the ledger tells people.
         rule(SKIP, "Conversation.keysByLock", "Conversation.endings");
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");

@@ -21,6 +21,9 @@ final class Contest {
     long firstTaken;
 
     long lastGranted;
+    /** The token of the last hold that was released before it had started a child. */
+    long notStarted;
+
     long leftUntil;
     boolean wasUnsealed;
 

@@ -60,13 +60,14 @@ class Keys {
         List.copyOf(byClaim.keySet()).forEach(this::withdraw);
     }
 
-    /** The child of this hold is down. */
-    void released(long hold, long now) {
+    /** The child of this hold is down, or was never started. */
+    void released(long hold, boolean neverRan, long now) {
         Contest contest = byHold.remove(hold);
         if (contest != null) {
             Tenure held = Objects.requireNonNull(contest.held);
             held.run.holds--;
             contest.held = null;
+            contest.notStarted = neverRan ? held.token : 0;
             contest.leftUntil = now + rules.turn();
             if (contest.claims.remove(held.claim)) {
                 contest.claims.add(held.claim);
@@ -217,7 +218,7 @@ class Keys {
             Contest contest = contests.get(name);
             Reading key = Objects.requireNonNull(view.get(name));
             if (mayRelease(contest, key, run, now) && orders.mayWrite(name, key, now.at())) {
-                boolean neverRan = contest != null && isUnused(contest, key);
+                boolean neverRan = contest != null && (isUnused(contest, key) || key.token() == contest.notStarted);
                 if (contest != null) {
                     // The write may be carried out at any later time, so this token must never be granted.
                     contest.lastGranted = Math.max(contest.lastGranted, key.token());

@@ -74,9 +74,9 @@ public class RecordProtocol {
         keys.withdraw(claim);
     }
 
-    /** The child of this hold is down. */
-    public void release(long hold, long now) {
-        keys.released(hold, now);
+    /** The child of this hold is down. {@code neverRan} is true only if it was never started. */
+    public void release(long hold, boolean neverRan, long now) {
+        keys.released(hold, neverRan, now);
         failedWhileClosing = false;
     }
 

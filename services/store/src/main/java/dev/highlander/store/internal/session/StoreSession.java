@@ -4,6 +4,7 @@ import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
 import dev.highlander.spi.Claimants;
@@ -79,10 +80,10 @@ final class StoreSession {
         this.work = time.agenda("highlander-store " + identity.node());
         this.telling = time.agenda("highlander-store-claimants " + identity.node());
         this.claimants = new Claimants(
-                work,
-                telling,
+                work::execute,
+                telling::execute,
                 claim -> handle(() -> protocol.withdraw(claim)),
-                hold -> handle(() -> protocol.release(hold, time.nanos())));
+                (ending, hold) -> handle(() -> protocol.release(hold, ending.equals(Hold.NOT_STARTED), time.nanos())));
         this.messages = new MessageBoard(text -> on(() -> protocol.say(text)), () -> {}, StoreLocks.ANSWER_TIME);
         this.notes = new StoreNotes(
                 Shelf.notes(this::store, identity.namespace(), time),

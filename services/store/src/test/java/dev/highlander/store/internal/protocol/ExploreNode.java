@@ -101,7 +101,7 @@ final class ExploreNode {
 
     private void endChild() {
         if (token != 0) {
-            protocol.release(hold, moment(tick).at());
+            protocol.release(hold, false, moment(tick).at());
             token = 0;
             deadBy = 0;
         }
