@@ -38,7 +38,8 @@ final class WithdrawnDuringTakeTest {
                         hasTaken = true;
                         on(duringTake);
                     }
-                    on(new Event.Replied(send.number(), tables.execute(send.request(), Set.copyOf(tables.runs()), now)));
+                    on(new Event.Replied(
+                            send.number(), tables.execute(send.request(), Set.copyOf(tables.runs()), now)));
                 }
             }
         }

@@ -342,7 +342,9 @@ final class SimNode {
         if (children.remove(child.grant.hold()) != null) {
             world.trace(() -> name + " has stopped " + child.key);
             world.judge.stops(child, child.key, world.now());
-            world.at(world.now() + world.delay(), () -> on(() -> protocol.release(child.grant.hold(), !child.runs, now().at())));
+            world.at(
+                    world.now() + world.delay(),
+                    () -> on(() -> protocol.release(child.grant.hold(), !child.runs, now().at())));
         }
     }
 }
