@@ -102,7 +102,7 @@ class LookAlikesTest {
 
         lookAlikes.close();
 
-        assertThat(taken()).containsExactly("withdraw [job]", "withdraw [job ]", "release [job] stopped");
+        assertThat(taken()).containsExactly("withdraw [job]", "withdraw [job ]", "release [job] not started");
     }
 
     private Hold bothGranted() {
