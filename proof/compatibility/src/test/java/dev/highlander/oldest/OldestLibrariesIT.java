@@ -56,7 +56,9 @@ class OldestLibrariesIT {
 
         List<String> withLibraries =
                 List.of("services/postgres", "highlander-micrometer", "spring/boot", "spring/test", line);
-        assertThat(missing(path, withLibraries)).isEmpty();
+        List<String> withOptional = new ArrayList<>(path);
+        withOptional.add(classes("services/redis").toString());
+        assertThat(missing(withOptional, withLibraries)).isEmpty();
         assertThat(runApplication(path))
                 .containsPattern("(?m)^highlander: .*\"key\":\"reports\"")
                 .containsPattern("(?m)^health: .*\"highlander\":")
