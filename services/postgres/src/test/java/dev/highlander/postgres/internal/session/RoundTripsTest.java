@@ -68,6 +68,13 @@ final class RoundTripsTest {
             singleton = nodes.start(locks, KEY);
             if (variant != Variant.LEDGER) {
                 await("a token made in advance").atMost(Nodes.PATIENCE).until(() -> executed.contains("token"));
+            } else {
+                await("both readings of the notes that follow a node's first claim")
+                        .atMost(Nodes.PATIENCE)
+                        .until(() -> executed.stream()
+                                        .filter(sql -> sql.contains("highlander_notes"))
+                                        .count()
+                                >= 2);
             }
             statement.execute("select " + notify + "clean " + lock.wire() + " 1')");
             statement.execute("select pg_advisory_unlock(" + number + "), " + notify + "free " + lock.wire() + "')");
