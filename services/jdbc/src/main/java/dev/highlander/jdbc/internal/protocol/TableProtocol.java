@@ -88,6 +88,8 @@ public final class TableProtocol {
     private boolean othersFirst;
     /** The last request was a question. Another kind of request goes next, so that many questions delay no heartbeat. */
     private boolean askedLast;
+    /** A key was given up. One batch of texts goes before its release, because the next holder has to hear them first. */
+    private boolean textsFirst;
     /** Whether a listener wants the notes. */
     private boolean recalls;
     /** No key is taken until the notes are read, because one of them may pause it. */
@@ -235,6 +237,7 @@ public final class TableProtocol {
     /** {@code passedOn} is the previous token of a term that never started. */
     private void giveUp(String key, long token, OptionalLong passedOn) {
         givenUp.put(key, token);
+        textsFirst = true;
         passedOn.ifPresent(previous -> mailbox.send(unused.own(key, token, previous)));
     }
 
@@ -317,8 +320,11 @@ public final class TableProtocol {
     }
 
     private @Nullable Request next() {
-        if (run != null && !givenUp.isEmpty() && mailbox.hasUntried() && !isBeatFirst(run)) {
-            return mailbox.next(now.at()); // the next holder has to hear a text about a key before it takes the key
+        if (textsFirst && run != null && !isBeatFirst(run)) {
+            textsFirst = false;
+            if (mailbox.hasUntried() && allows(Request.AboutTexts.class)) {
+                return mailbox.next(now.at());
+            }
         }
         if (closing && run != null && rules.mayLeave(holds.size())) {
             end(run, Loss.DISCONNECTED);

@@ -77,7 +77,8 @@ final class ExploreImage extends Image {
                     "Beats.rules",
                     "Setbacks.rules",
                     "Run.lowestBeat",
-                    "Run.unproven", // this and the next four only decide about the previous token
+                    "Run.unproven", // this and the next five only decide about the previous token
+                    "TableProtocol.textsFirst",
                     "TableProtocol.unused",
                     "TableProtocol.previousTokens",
                     "Tenure.previous",

@@ -79,6 +79,28 @@ final class TextBesideHeartbeatTest {
     }
 
     @Test
+    void a_stream_of_texts_does_not_hold_a_release_back() {
+        answer(on(new Event.Claim(1, "key", "key")), () -> {});
+        while (now < 3 * Lease.DEFAULT.nanos()) {
+            now = Math.max(now, protocol.wakeAt());
+            answer(on(new Event.Tick()), () -> {});
+        }
+        assertThat(tables.state().keys().get("key").holder()).isNotEqualTo(SimTables.NOBODY);
+        List<Action> first = on(new Event.Say("first"));
+        on(new Event.Withdraw(1));
+        on(new Event.Release(1));
+
+        answer(first, () -> {
+            if (!tables.state().keys().get("key").holder().equals(SimTables.NOBODY)) {
+                assertThat(sent).as("texts before the release").hasSizeLessThan(10);
+                on(new Event.Say("more"));
+            }
+        });
+
+        assertThat(tables.state().keys().get("key").holder()).isEqualTo(SimTables.NOBODY);
+    }
+
+    @Test
     void a_heartbeat_that_a_child_needs_goes_first() {
         answer(on(new Event.Claim(1, "key", "key")), () -> {});
         while (now < 3 * Lease.DEFAULT.nanos()) { // the key is granted after the first wait
