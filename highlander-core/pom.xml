@@ -83,6 +83,9 @@
                 <param>dev.highlander.internal.hint.StandstillRecords</param>
                 <param>dev.highlander.internal.shared.Gossip</param>
                 <param>dev.highlander.internal.shared.Stamp</param>
+                <param>dev.highlander.internal.lifeline.Certificate*</param>
+                <param>dev.highlander.internal.lifeline.Watchlist</param>
+                <param>dev.highlander.internal.lifeline.AnnouncementFormat</param>
                 <param>dev.highlander.supervisor.SupervisorMachine*</param>
                 <param>dev.highlander.supervisor.ChildState*</param>
                 <param>dev.highlander.supervisor.Refusals</param>
@@ -102,6 +105,8 @@
                 <param>dev.highlander.internal.hint.StandstillMachineTest</param>
                 <param>dev.highlander.internal.hint.StandstillSimulationTest</param>
                 <param>dev.highlander.internal.shared.GossipTest</param>
+                <param>dev.highlander.internal.lifeline.CertificatesTest</param>
+                <param>dev.highlander.internal.lifeline.WatchlistTest</param>
                 <param>dev.highlander.internal.shared.RecordStoreTest</param>
                 <param>dev.highlander.supervisor.SupervisorMachineTest</param>
                 <param>dev.highlander.supervisor.SupervisorMachineOddEndsTest</param>

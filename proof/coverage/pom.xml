@@ -124,8 +124,9 @@
                 <include>dev/highlander/spi/ServiceHold.class</include>
                 <include>dev/highlander/spi/Trust.class</include>
                 <include>dev/highlander/postgres/internal/protocol/PostgresRules.class</include>
-                <include>dev/highlander/postgres/internal/certificate/Certificates*.class</include>
-                <include>dev/highlander/postgres/internal/protocol/AnnouncementFormat*.class</include>
+                <include>dev/highlander/internal/lifeline/Certificate*.class</include>
+                <include>dev/highlander/internal/lifeline/Watchlist.class</include>
+                <include>dev/highlander/internal/lifeline/AnnouncementFormat*.class</include>
                 <!-- What a child may do, by its term. -->
                 <include>dev/highlander/internal/singleton/HeldTerm.class</include>
                 <!-- What time it is, what is due, and in which order. -->

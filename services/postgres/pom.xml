@@ -269,15 +269,12 @@
                 <param>dev.highlander.postgres.internal.protocol.LockId</param>
                 <param>dev.highlander.postgres.internal.protocol.Presence*</param>
                 <param>dev.highlander.postgres.internal.protocol.PostgresRules</param>
-                <param>dev.highlander.postgres.internal.certificate.Certificates*</param>
-                <param>dev.highlander.postgres.internal.protocol.AnnouncementFormat</param>
               </targetClasses>
               <targetTests>
                 <param>dev.highlander.postgres.internal.protocol.PostgresProtocolTest</param>
                 <param>dev.highlander.postgres.internal.protocol.PostgresProtocolRulesTest</param>
                 <param>dev.highlander.postgres.internal.protocol.PostgresProtocolLedgerTest</param>
                 <param>dev.highlander.postgres.internal.protocol.PostgresRulesTest</param>
-                <param>dev.highlander.postgres.internal.certificate.CertificatesTest</param>
                 <param>dev.highlander.postgres.internal.protocol.CertificateRulesTest</param>
                 <param>dev.highlander.postgres.internal.protocol.HostileMessagesTest</param>
                 <param>dev.highlander.postgres.internal.protocol.NotNowTest</param>

@@ -9,6 +9,8 @@ module dev.highlander.core {
     exports dev.highlander.lock;
     exports dev.highlander.spi;
     exports dev.highlander.supervisor;
+    exports dev.highlander.internal.lifeline to
+            dev.highlander.postgres;
     exports dev.highlander.internal.thread to
             dev.highlander.cluster,
             dev.highlander.jdbc,

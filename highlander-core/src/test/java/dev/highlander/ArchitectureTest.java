@@ -44,6 +44,7 @@ class ArchitectureTest {
     private static final String SHARED = "dev.highlander.internal.shared";
     private static final String FILES = "dev.highlander.internal.files";
     private static final String CHILDREN = "dev.highlander.internal.supervisor";
+    private static final String LIFELINE = "dev.highlander.internal.lifeline";
     private static final String TIME = "dev.highlander.time";
 
     private static final String MACHINES = "dev\\.highlander\\.("
@@ -136,6 +137,7 @@ class ArchitectureTest {
                         SHARED,
                         FILES,
                         CHILDREN,
+                        LIFELINE,
                         TOP + ".job",
                         TOP + ".internal.job");
     }
@@ -166,10 +168,24 @@ class ArchitectureTest {
     }
 
     @Test
+    void the_machines_of_certificates_have_no_threads_no_input_or_output_and_no_clock() {
+        noClasses()
+                .that()
+                .haveNameMatching(LIFELINE + "\\.(Certificates|CertificateRules|Watchlist|Reachability)(\\$.*)?")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("java.io..", "java.nio..", "java.util.concurrent..", TIME)
+                        .or(equivalentTo(Thread.class))
+                        .or(equivalentTo(System.class)))
+                .check(CORE);
+    }
+
+    @Test
     void only_the_systems_time_reads_the_monotonic_clock() {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("dev.highlander.time.SystemTime")
+                .and()
+                .haveNameNotMatching(LIFELINE + "\\.Lifeline(\\$.*)?") // a guard uses it, and has no Time
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

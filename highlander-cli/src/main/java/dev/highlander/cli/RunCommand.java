@@ -25,7 +25,6 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Node;
-import dev.highlander.postgres.ListenAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -145,9 +144,8 @@ final class RunCommand extends PlaceCommand {
         if (job.oncePer().isPresent()) {
             how.needJobRecords();
         }
-        ListenAddress listen = guard.listen(where);
-        Guards guards = guard.guards(wanted, listen, environment);
-        Place place = where.place(environment, how, listen == null ? null : guards::announcement);
+        Guards guards = guard.guards(wanted, environment);
+        Place place = where.place(environment, how, guard.listen(where), guards::listening);
         job.check(child, place.isPeerToPeer());
         Lease lease = place.lease(how);
         Node node = how.node();

@@ -11,6 +11,7 @@ import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresBounds;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.spi.Explanation;
+import dev.highlander.spi.Listen;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -202,7 +203,7 @@ class ExplainTest {
     @Test
     void a_round_trip_that_the_lease_has_no_room_for_is_refused() {
         Guarantee guarantee = new PostgresBounds(Lease.DEFAULT).guarantee(1);
-        ExplainReport.Stop stop = new ExplainReport.Stop(Duration.ofSeconds(5), Duration.ZERO, false, "", null);
+        ExplainReport.Stop stop = new ExplainReport.Stop(Duration.ofSeconds(5), Duration.ZERO, false, "", Listen.OFF);
         Explanation texts = new Explanation(guarantee, stop.forLockService());
         ExplainReport explanation = new ExplainReport("x", "default", "n", stop, texts, null);
         assertThat(explanation.with(found(1_500)).broken(null, null)).isEmpty();

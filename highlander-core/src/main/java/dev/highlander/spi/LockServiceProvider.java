@@ -61,6 +61,11 @@ public interface LockServiceProvider {
             return "Add .set(\"" + setting + "\", \"true\") to the LockSettings.";
         }
 
+        /** Completes a setting that is on. The command line adds its guard, or turns the setting off if it runs nothing. */
+        default Listen listen(Listen configured) {
+            return configured;
+        }
+
         /** Tells the user of a setting that works, but is probably a mistake. */
         default void warn(String message) {
             System.getLogger("dev.highlander").log(System.Logger.Level.WARNING, message);

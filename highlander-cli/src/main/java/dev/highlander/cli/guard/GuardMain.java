@@ -1,9 +1,9 @@
 package dev.highlander.cli.guard;
 
 import dev.highlander.cli.guard.GuardMachine.Action;
-import dev.highlander.postgres.Lifeline;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
+import dev.highlander.internal.lifeline.Lifeline;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -91,7 +91,7 @@ public final class GuardMain {
         long endNanos = System.nanoTime() + BIND_PATIENCE_NANOS;
         while (true) {
             try {
-                return Lifeline.open(run, address, this::remark);
+                return Lifeline.open(run, address, this::remark, reached -> answer("reached " + reached));
             } catch (IOException e) {
                 if (!(e.getCause() instanceof BindException) || System.nanoTime() - endNanos > 0) {
                     throw e;

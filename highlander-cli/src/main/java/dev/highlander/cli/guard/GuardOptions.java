@@ -8,9 +8,8 @@ import dev.highlander.cli.place.PlaceOptions;
 import dev.highlander.cli.report.ExplainReport;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.lock.Key;
-import dev.highlander.postgres.ListenAddress;
+import dev.highlander.spi.Listen;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say how a command is kept from outliving its key. */
@@ -42,12 +41,14 @@ public final class GuardOptions implements Settings.Aware {
 
     @Option(
             names = "--listen",
-            paramLabel = "ADDRESS:PORT",
+            paramLabel = "WHERE",
             order = 37,
-            description = "Let the guard listen at this IP address of this machine, and ask the listening guards of"
-                    + " other nodes. If a node is killed with its command, another one then takes over at once. The"
-                    + " guard runs as a small JVM. Default: nowhere.")
-    private @Nullable ListenAddress listen;
+            description =
+                    "Let the nodes watch each other's processes. If a node is killed with its command, another one"
+                            + " then takes over at once. auto listens at the private address that leads to the lock service,"
+                            + " on a free port. auto:PORT fixes the port, and ADDRESS:PORT both. Except on Postgres, the port"
+                            + " after a fixed one is used too. The guard runs as a small JVM. Default: off.")
+    private Listen listen = Listen.OFF;
 
     private Settings settings = Settings.none();
 
@@ -69,30 +70,28 @@ public final class GuardOptions implements Settings.Aware {
     }
 
     /**
-     * The address at which the guard listens; null for none. Only nodes on Postgres ask a guard.
+     * The setting for certificates of death.
      *
-     * @throws FailedException if {@code --listen} is given with another lock service, unless the option that chooses the lock
-     *     service has higher precedence
+     * @throws FailedException if the lock service has none, unless the option that chooses it has higher precedence
      */
-    @Nullable
-    public ListenAddress listen(PlaceOptions where) {
-        String without = where.otherThanPostgres();
+    public Listen listen(PlaceOptions where) {
+        String without = where.withoutCertificates();
         if (without.isEmpty()) {
             return listen;
         }
-        if (listen != null && !settings.outranks(without, "listen")) {
+        if (listen.isOn() && !settings.outranks(without, "listen")) {
             throw FailedException.usage(settings.shown("listen") + " has no meaning with " + where.shown() + ": "
                     + (where.isLocal()
                             ? "nodes on other machines don't share its lock files"
                             : "no other node asks there")
                     + ". Leave it out.");
         }
-        return null;
+        return Listen.OFF;
     }
 
-    /** Creates the factory of guards for the command of {@code key}. The guards listen at {@code address}, unless it is null. */
-    public Guards guards(Key key, @Nullable ListenAddress address, Map<String, String> environment) {
-        return new Guards(key, choice, address, environment);
+    /** Creates the factory of guards for the command of {@code key}. */
+    public Guards guards(Key key, Map<String, String> environment) {
+        return new Guards(key, choice, environment);
     }
 
     public GuardedCommand command(GuardedCommand.Task task, Guards guards, Narrator narrator) {

@@ -7,19 +7,21 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Launch;
+import dev.highlander.internal.lifeline.ListenAddress;
 import dev.highlander.lock.Key;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
+import dev.highlander.spi.Listen;
 import dev.highlander.time.Time;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the guards of a command: one for each term, or one for all terms if it listens for other nodes. */
-public final class Guards {
+public final class Guards implements Listen.Guard {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     /** How long this node leaves the key to others after its guard has died. Long enough for another guard to start. */
     private static final Duration ASIDE = Duration.ofSeconds(1);
@@ -28,9 +30,16 @@ public final class Guards {
 
     private final Key key;
     private final GuardChoice choice;
-    private final @Nullable ListenAddress address;
     private final Map<String, String> environment;
     private volatile Enclosures enclosures = cookie -> Enclosure.NONE;
+    /** Completes when the first guard has tested its tools. It has the narrator, or null if there is no guard. */
+    private final CompletableFuture<@Nullable Narrator> started = new CompletableFuture<>();
+
+    private volatile Listen listen = Listen.OFF;
+    /** The address at which the guard listens; null for none, and until {@code auto} has chosen one. */
+    private volatile @Nullable ListenAddress address;
+
+    private boolean hasUnannouncedTerm;
     private @Nullable Guard next;
     private volatile @Nullable ListeningGuard listening;
 
@@ -38,13 +47,18 @@ public final class Guards {
      * Starts no guard yet; {@link #start} does.
      *
      * @param key the key that the command needs
-     * @param address the address at which the guard listens; null for none
      */
-    Guards(Key key, GuardChoice choice, @Nullable ListenAddress address, Map<String, String> environment) {
+    Guards(Key key, GuardChoice choice, Map<String, String> environment) {
         this.key = key;
         this.choice = choice;
-        this.address = address;
         this.environment = environment;
+    }
+
+    /** Makes the guard listen, and returns the setting for the lock service. Call this before {@link #start}. */
+    public Listen listening(Listen configured) {
+        listen = configured;
+        address = configured.address().map(ListenAddress::of).orElse(null);
+        return configured.guardedBy(this);
     }
 
     /**
@@ -53,12 +67,11 @@ public final class Guards {
      * @throws FailedException if no guard is available and the user has asked for one
      */
     public void start(Launch launch, Narrator narrator) {
-        if (address != null && address.isLoopback()) {
-            narrator.say("only nodes on this machine can ask at " + address + ", a loopback address");
-        }
+        warnOfLoopback(narrator);
         try {
             start(choice.enclosures(environment));
             enclosures.remark().ifPresent(narrator::say);
+            started.complete(narrator);
         } catch (IOException e) {
             refuse(e, launch);
             narrator.say("there is no guard here, since " + e.getMessage() + ": if highlander is killed or frozen, "
@@ -67,17 +80,59 @@ public final class Guards {
             next = Guard.NOBODY;
         } catch (InterruptedException e) {
             throw new IllegalStateException("Nobody interrupts this thread.", e);
+        } finally {
+            started.complete(null);
         }
     }
 
+    private void warnOfLoopback(Narrator narrator) {
+        ListenAddress at = address;
+        if (at != null && at.isLoopback()) {
+            narrator.say("only nodes on this machine can ask at "
+                    + (listen.address().isPresent() ? at : at.address().getHostAddress()) + ", a loopback address");
+        }
+    }
+
+    /**
+     * Replaces the first guard by one that listens at the address that {@code auto} has chosen. The lock service waits for that, so
+     * its first term is covered. At a named address, {@link #start} starts such a guard.
+     */
+    @Override
+    public void listenAt(InetSocketAddress chosen) {
+        if (listen.address().isPresent()) {
+            return;
+        }
+        Narrator narrator = started.join();
+        ListenAddress where = ListenAddress.of(chosen);
+        synchronized (this) {
+            if (narrator == null || hasUnannouncedTerm) {
+                throw new IllegalStateException("The guard of this command was started without listening.");
+            }
+            try {
+                if (next != null) {
+                    next.strike(); // not done(): a guard without a command would read that order as its cookie
+                    next = null;
+                }
+                startListening(where);
+            } catch (IOException e) {
+                throw new IllegalStateException(noGuard(where, e), e);
+            } catch (InterruptedException e) {
+                throw new IllegalStateException("The start of a guard that listens was interrupted.", e);
+            }
+            address = where;
+        }
+        warnOfLoopback(narrator);
+    }
+
+    private static String noGuard(Object where, IOException why) {
+        String text = String.valueOf(why.getMessage());
+        return "There is no guard that listens at " + where + ", since " + Character.toLowerCase(text.charAt(0))
+                + text.substring(1) + (text.endsWith(".") ? "" : ".");
+    }
+
     private void refuse(IOException why, Launch launch) {
-        if (address != null) {
-            String text = String.valueOf(why.getMessage());
-            throw new FailedException(
-                    ExitStatus.SYSTEM,
-                    "There is no guard that listens at " + address + ", since "
-                            + Character.toLowerCase(text.charAt(0)) + text.substring(1)
-                            + (text.endsWith(".") ? "" : "."));
+        if (listen.isOn()) {
+            throw new FailedException(ExitStatus.SYSTEM, noGuard(listen, why));
         }
         if (choice != GuardChoice.AUTO) {
             throw choice.refused(why);
@@ -93,10 +148,11 @@ public final class Guards {
             throw new IOException("this system has no /proc");
         }
         enclosures = found;
-        if (address == null) {
+        ListenAddress at = address;
+        if (at == null) {
             next = found.startGuard(() -> ShellGuard.start(environment));
         } else {
-            listenAt(address);
+            startListening(at);
         }
         LOG.log(Level.INFO, "The guard finds processes by {0}.", found);
     }
@@ -106,12 +162,14 @@ public final class Guards {
     }
 
     synchronized Guard next() throws IOException, InterruptedException {
-        if (address != null) {
+        ListenAddress at = address;
+        if (at != null) {
             ListeningGuard present = listening;
             return present != null && present.isAlive()
                     ? present.term(false)
-                    : listenAt(address).term(true);
+                    : startListening(at).term(true);
         }
+        hasUnannouncedTerm = true;
         Guard tried = next;
         if (tried == Guard.NOBODY) {
             return tried;
@@ -121,7 +179,7 @@ public final class Guards {
     }
 
     /** Starts a listening guard. It is replaced as soon as it dies, not at the next grant. */
-    private ListeningGuard listenAt(ListenAddress where) throws IOException, InterruptedException {
+    private ListeningGuard startListening(ListenAddress where) throws IOException, InterruptedException {
         ListeningGuard guard = enclosures.startGuard(() -> ListeningGuard.start(environment, where));
         listening = guard;
         var unused =
@@ -140,7 +198,7 @@ public final class Guards {
                                     Level.WARNING,
                                     "The guard that listens at {0} was killed; starting another.",
                                     where);
-                            listenAt(where);
+                            startListening(where);
                         }
                     }
                     return;
@@ -166,8 +224,8 @@ public final class Guards {
         }
     }
 
-    /** The guard that other nodes may ask; null while there is none. Safe to call from any thread. */
-    public @Nullable Announcement announcement() {
+    @Override
+    public @Nullable String announcement() {
         ListeningGuard present = listening;
         return present == null ? null : present.announcement();
     }

@@ -1,8 +1,9 @@
 package dev.highlander.cli.guard;
 
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.AnnouncementFormat;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import java.io.File;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -40,7 +41,7 @@ final class ListeningGuard {
 
     private final GuardProcess process;
     private final RunId run = RunId.random();
-    private @Nullable Announcement announcement;
+    private @Nullable String announcement;
     private volatile @Nullable OfTerm present;
 
     private ListeningGuard(Map<String, String> environment) throws IOException {
@@ -62,7 +63,7 @@ final class ListeningGuard {
         ListeningGuard guard = new ListeningGuard(environment);
         guard.process.order("listen " + address + " " + guard.run.hex());
         String bound = guard.process.awaitAble();
-        guard.announcement = new Announcement(guard.run, ListenAddress.parse(bound));
+        guard.announcement = AnnouncementFormat.wire(new Announcement(guard.run, ListenAddress.parse(bound)));
         LOG.log(
                 Level.INFO,
                 "Commands are guarded by process {0}, a JVM that listens at {1} as {2}.",
@@ -101,7 +102,7 @@ final class ListeningGuard {
 
     /** The announcement for other nodes; null once the guard is dead. */
     @Nullable
-    Announcement announcement() {
+    String announcement() {
         return isAlive() ? announcement : null;
     }
 
@@ -117,6 +118,8 @@ final class ListeningGuard {
             tell(line);
         } else if (line.startsWith("remark ")) {
             LOG.log(Level.WARNING, "{0}", line.substring(7));
+        } else if (line.startsWith("reached ")) {
+            LOG.log(Level.INFO, "{0}", line.substring(8));
         }
     }
 

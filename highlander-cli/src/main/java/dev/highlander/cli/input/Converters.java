@@ -5,7 +5,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
-import dev.highlander.postgres.ListenAddress;
+import dev.highlander.spi.Listen;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Iterator;
@@ -30,7 +30,7 @@ public final class Converters {
         register(commands, Lease.class, Converters::lease);
         register(commands, Duration.class, Durations::parse);
         register(commands, URI.class, Location::parseAddress);
-        register(commands, ListenAddress.class, ListenAddress::parse);
+        register(commands, Listen.class, Listen::parse);
         register(commands, Integer.class, Converters::number);
         register(commands, int.class, Converters::number);
     }

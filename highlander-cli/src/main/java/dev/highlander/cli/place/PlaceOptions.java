@@ -6,8 +6,8 @@ import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.internal.provider.PostgresService;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -131,9 +131,9 @@ public final class PlaceOptions implements Settings.Aware {
         return provider().name().equals(kind);
     }
 
-    /** The name of the option that chose the lock service; empty if the lock service is Postgres. */
-    public String otherThanPostgres() {
-        return is("postgres") ? "" : chosen();
+    /** The name of the option that chose the lock service; empty if that lock service has certificates of death. */
+    public String withoutCertificates() {
+        return provider().settings().contains(Listen.SETTING) ? "" : chosen();
     }
 
     /** Names the choice of a lock service in a message. */
@@ -205,27 +205,32 @@ public final class PlaceOptions implements Settings.Aware {
 
     /** Returns the lock service for a command that claims no key. */
     public Place place(Map<String, String> environment) {
-        return place(environment, new NodeOptions(), null);
+        return place(environment, new NodeOptions());
+    }
+
+    /** Returns the lock service for a node that runs no command. It opens no port, even if the URL says so. */
+    public Place place(Map<String, String> environment, NodeOptions how) {
+        return place(environment, how, Listen.OFF, configured -> Listen.OFF);
     }
 
     /**
      * Returns the lock service for a node.
      *
-     * @param guard announces the guard of the command to other nodes; null if the guard does not listen
+     * @param guarded adds the guard to the setting {@code listen}, if the option or the URL turns it on
      * @throws FailedException if the options name no lock service, contradict each other, or would expose a secret
      */
-    public Place place(
-            Map<String, String> environment, NodeOptions how, @Nullable Supplier<@Nullable Announcement> guard) {
+    public Place place(Map<String, String> environment, NodeOptions how, Listen listen, UnaryOperator<Listen> guarded) {
         refuseUnrelated();
         Addresses.forgetSoon();
         LockSettings all = withOptions(LockSettings.of(url(environment)).namespace(namespace), how);
-        LockService service = configure(all, environment);
+        LockService service =
+                configure(listen.isOn() ? all.set(Listen.SETTING, listen.toString()) : all, environment, guarded);
         if (service.urlHasSecret() && !given().isEmpty()) {
             refuseVisible();
         }
         if (is("postgres") && service instanceof PostgresService postgres) { // The first test loads no class.
             postgres.url().warnings().forEach(warning -> settings.warn(warning.what() + " " + warning.remedy()));
-            service = postgres.with(Passwords.complete(postgres.url(), environment, settings::warn), guard);
+            service = postgres.with(Passwords.complete(postgres.url(), environment, settings::warn));
         }
         String jdbcUrl = is("jdbc") ? all.url().substring(all.url().indexOf("jdbc:")) : null;
         Place place = new Place(provider().name(), namespace, service, new Drivers(driversFolder(), jdbcUrl));
@@ -236,9 +241,9 @@ public final class PlaceOptions implements Settings.Aware {
         return place;
     }
 
-    private LockService configure(LockSettings all, Map<String, String> environment) {
+    private LockService configure(LockSettings all, Map<String, String> environment, UnaryOperator<Listen> guarded) {
         try {
-            return provider().configure(all, Providers.context(provider(), environment, settings));
+            return provider().configure(all, Providers.context(provider(), environment, settings, guarded));
         } catch (IllegalArgumentException e) {
             if (given().isEmpty()) {
                 throw DatabaseVariable.invalid(e);
@@ -250,7 +255,7 @@ public final class PlaceOptions implements Settings.Aware {
 
     /** Returns a placeholder Postgres, so that {@code explain} works without a lock service. */
     public Place anyPostgres(NodeOptions how) {
-        return place(Map.of(DatabaseVariable.NAME, "jdbc:postgresql://localhost/any", "PGPASSWORD", "none"), how, null);
+        return place(Map.of(DatabaseVariable.NAME, "jdbc:postgresql://localhost/any", "PGPASSWORD", "none"), how);
     }
 
     private String url(Map<String, String> environment) {

@@ -3,22 +3,30 @@ package dev.highlander.cli.place;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.LockServices;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Finds the provider of a lock service: in highlander's own jar, or else in the folder of {@code --drivers}. */
 final class Providers {
     private static final ClassLoader OWN = Providers.class.getClassLoader();
 
     /** The command line, as a provider sees it. */
-    private record Context(ClassLoader classLoader, Map<String, String> environment, Settings settings)
+    private record Context(
+            ClassLoader classLoader, Map<String, String> environment, Settings settings, UnaryOperator<Listen> guarded)
             implements LockServiceProvider.Context {
         @Override
         public String howToTurnOn(String setting) {
             return "Give the option --" + setting + ".";
+        }
+
+        @Override
+        public Listen listen(Listen configured) {
+            return guarded.apply(configured);
         }
 
         @Override
@@ -55,11 +63,14 @@ final class Providers {
     }
 
     static LockServiceProvider.Context context(
-            LockServiceProvider provider, Map<String, String> environment, Settings settings) {
-        return new Context(provider.getClass().getClassLoader(), environment, settings);
+            LockServiceProvider provider,
+            Map<String, String> environment,
+            Settings settings,
+            UnaryOperator<Listen> guarded) {
+        return new Context(provider.getClass().getClassLoader(), environment, settings, guarded);
     }
 
     private static LockServices in(ClassLoader loader, Settings settings) {
-        return LockServices.of(new Context(loader, Map.of(), settings));
+        return LockServices.of(new Context(loader, Map.of(), settings, UnaryOperator.identity()));
     }
 }

@@ -4,8 +4,8 @@ import static dev.highlander.spi.Explanation.atMost;
 
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.ListenAddress;
 import dev.highlander.spi.Explanation;
+import dev.highlander.spi.Listen;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,16 +38,24 @@ public record ExplainReport(
      * @param scripts how long the scripts of {@code --on-change} may take in addition
      * @param killedOnLoss whether the command is killed without a grace when its key is lost
      * @param afterFreeze the action of its guard when a frozen machine resumes
-     * @param listen where its guard listens for other nodes; null for nowhere
+     * @param listen where its guard listens for other nodes
      */
-    public record Stop(
-            Duration grace,
-            Duration scripts,
-            boolean killedOnLoss,
-            String afterFreeze,
-            @Nullable ListenAddress listen) {
+    public record Stop(Duration grace, Duration scripts, boolean killedOnLoss, String afterFreeze, Listen listen) {
         public Explanation.Stop forLockService() {
-            return new Explanation.Stop(grace, killedOnLoss, listen != null);
+            return new Explanation.Stop(grace, killedOnLoss, listen.isOn());
+        }
+
+        private String address() {
+            return listen.address().isPresent()
+                    ? listen.toString()
+                    : (listen.port() == 0 ? "a free port" : "port " + listen.port())
+                            + " of the private address that leads to the lock service";
+        }
+
+        private boolean isLoopback() {
+            return listen.address()
+                    .filter(at -> at.getAddress().isLoopbackAddress())
+                    .isPresent();
         }
     }
 
@@ -138,17 +146,17 @@ public record ExplainReport(
         lines.add("");
         lines.add("What it costs");
         texts.costs().forEach(each -> lines.add("  " + each));
-        if (stop.listen != null) {
-            lines.add("  A guard that is a small JVM, and answers other nodes at " + stop.listen
-                    + (stop.listen.isLoopback() ? ", a loopback address: only those on this machine." : "."));
+        if (stop.listen.isOn()) {
+            lines.add("  A guard that is a small JVM, and answers other nodes at " + stop.address()
+                    + (stop.isLoopback() ? ", a loopback address: only those on this machine." : "."));
         }
         lines.add("  Up to " + atMost(longestStop()) + " from SIGTERM until the process has ended: give it that"
                 + " time, in terminationGracePeriodSeconds or TimeoutStopSec.");
         lines.add("");
         lines.add("What that rests on");
         texts.assumptions().forEach(each -> lines.add("  " + each));
-        if (stop.listen != null) {
-            lines.add("  Nobody refuses connections to " + stop.listen
+        if (stop.listen.isOn()) {
+            lines.add("  Nobody refuses connections to " + stop.address()
                     + " on behalf of a guard that lives: no firewall, no service address, no proxy.");
         }
         if (found != null) {
@@ -182,7 +190,7 @@ public record ExplainReport(
                 "graceOnLossMillis",
                 millis(guarantee().lease().map(texts.stop()::graceOnLoss).orElse(null)));
         json.put("onLoss", stop.killedOnLoss ? "kill" : "term");
-        json.put("listen", stop.listen == null ? null : stop.listen.toString());
+        json.put("listen", stop.listen.isOn() ? stop.listen.toString() : null);
         json.put("longestStopMillis", millis(longestStop()));
         Map<String, @Nullable Object> takeover = new LinkedHashMap<>();
         texts.cases()

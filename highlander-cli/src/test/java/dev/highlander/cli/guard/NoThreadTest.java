@@ -48,7 +48,7 @@ class NoThreadTest {
     @Test
     void a_command_that_nobody_can_look_after_is_dead_before_its_start_has_failed() throws Exception {
         Key key = Key.of("job");
-        Guards guards = new Guards(key, GuardChoice.AUTO, null, System.getenv());
+        Guards guards = new Guards(key, GuardChoice.AUTO, System.getenv());
         guards.start(exhausted);
         Launch launch = new ChildOptions().launch(List.of("sleep", "1000"), System.getenv());
         GuardedCommand command = new GuardedCommand(

@@ -2,7 +2,7 @@ package dev.highlander.cli.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.postgres.ListenAddress;
+import dev.highlander.internal.lifeline.ListenAddress;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -1,92 +1,22 @@
 package dev.highlander.postgres;
 
-import dev.highlander.internal.thread.Daemons;
-import dev.highlander.postgres.internal.certificate.LifelineProof;
-import dev.highlander.postgres.internal.certificate.LifelineVisitor;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Shows other nodes that this process lives. It listens, and answers challenges that only a process with its {@link
- * RunId} can answer. When connections to its address are refused, this process is dead.
+ * RunId} can answer. Only a guard of your own needs it: see {@link PostgresLocks.Builder#guardedBy}.
  *
- * <p>Only the end of the process may therefore close the socket. No other process may get the socket, by inheritance or by
+ * <p>Only the end of the process may close the socket. No other process may get the socket, by inheritance or by
  * sharing the port. Java closes sockets that a child process would inherit. Native code that forks must do the same.
- *
- * <p>One daemon thread does all work, without blocking. It limits input from the network: 24 bytes at a time, a few
- * seconds to send them, a few hundred connections, and one remark for each peer that sends something else.
  */
 public final class Lifeline {
-    /**
-     * The connection limit. At the limit, a new connection replaces the oldest one that has sent no challenge, or is closed
-     * at once. A peer can't mistake either case for the death of this process.
-     */
-    static final int CONNECTIONS = 256;
-
-    static final int CONNECTIONS_OF_A_PEER = 32;
-    /** Limits the remarks: at most this many peers and this many errors are reported. */
-    private static final int REMARKED = 64;
-
-    private static final int BACKLOG = 128;
-    private static final long LOOK_MILLIS = 1_000;
-    /** The pause after a failed accept, for instance with too many open files. */
-    private static final long PAUSE_NANOS = 200_000_000L;
-
-    /** A connection and its unsent output. */
-    private static final class Caller {
-        private final InetAddress peer;
-        private final InetSocketAddress from;
-        private final InetSocketAddress at;
-        private final LifelineVisitor visitor;
-        private final ByteBuffer out = ByteBuffer.allocate(LifelineProof.ANSWER).limit(0);
-        private final long since = System.nanoTime();
-        private boolean challenged;
-
-        Caller(InetSocketAddress from, InetSocketAddress at, LifelineVisitor visitor) {
-            this.peer = from.getAddress();
-            this.from = from;
-            this.at = at;
-            this.visitor = visitor;
-        }
-    }
-
     private final RunId run;
-    private final ListenAddress address;
-    private final Consumer<String> remarks;
-    private final ServerSocketChannel server;
-    private final Selector selector;
-    private final ByteBuffer in = ByteBuffer.allocate(LifelineProof.CHALLENGE);
-    private final Map<InetAddress, Integer> peers = new HashMap<>();
-    private final Set<InetAddress> remarked = new HashSet<>();
-    private final CountDownLatch hungUp = new CountDownLatch(1);
-    private volatile boolean ending;
-    private int troubles;
+    private final dev.highlander.internal.lifeline.Lifeline open;
 
-    private Lifeline(
-            RunId run, ListenAddress address, Consumer<String> remarks, ServerSocketChannel server, Selector selector) {
+    private Lifeline(RunId run, dev.highlander.internal.lifeline.Lifeline open) {
         this.run = run;
-        this.address = address;
-        this.remarks = remarks;
-        this.server = server;
-        this.selector = selector;
+        this.open = open;
     }
 
     /**
@@ -98,44 +28,13 @@ public final class Lifeline {
      * @throws IOException with the remedy, if this process can't listen at that address
      */
     public static Lifeline open(RunId run, ListenAddress wanted, Consumer<String> remarks) throws IOException {
-        if (!wanted.isHere()) {
-            throw new IOException("Nobody can listen at " + wanted
-                    + ", since this machine has no such address. Give one that it has.");
-        }
-        LifelineProof.answer(
-                run,
-                LifelineProof.socket(wanted),
-                LifelineProof.socket(wanted),
-                new byte[LifelineProof.CHALLENGE]); // loads the classes
-        Selector selector = Selector.open();
-        ServerSocketChannel server = ServerSocketChannel.open();
-        try {
-            // Ignores connections that an earlier process has left. Two processes still can't listen at once.
-            server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            server.bind(LifelineProof.socket(wanted), BACKLOG);
-            server.configureBlocking(false);
-            server.register(selector, SelectionKey.OP_ACCEPT);
-            ListenAddress bound = ListenAddress.of((InetSocketAddress) server.getLocalAddress());
-            Lifeline lifeline = new Lifeline(run, bound, remarks, server, selector);
-            Daemons.shared("highlander-lifeline " + bound, lifeline::listen).start();
-            return lifeline;
-        } catch (BindException e) {
-            server.close();
-            selector.close();
-            throw new IOException(
-                    "Nobody can listen at " + wanted + ": " + e.getMessage()
-                            + ". Give a port that no other process has; each highlander needs one of its own.",
-                    e);
-        } catch (IOException | RuntimeException | Error e) {
-            server.close();
-            selector.close();
-            throw e;
-        }
+        return new Lifeline(
+                run, dev.highlander.internal.lifeline.Lifeline.open(run.id, wanted.unwrap(), remarks, reached -> {}));
     }
 
     /** Returns the address at which this lifeline listens, with the actual port. */
     public ListenAddress address() {
-        return address;
+        return ListenAddress.wrap(open.address());
     }
 
     /** Returns the run id with which this lifeline answers. */
@@ -149,195 +48,6 @@ public final class Lifeline {
      * Connections to the address are not refused until the process is gone.
      */
     public void hangUp() throws InterruptedException {
-        ending = true;
-        selector.wakeup();
-        boolean unused = hungUp.await(1, TimeUnit.SECONDS);
-    }
-
-    private void endAll() {
-        for (SelectionKey key : selector.keys()) {
-            if (key.channel() instanceof SocketChannel channel) {
-                try {
-                    channel.shutdownOutput();
-                } catch (IOException e) {
-                    // The connection has ended already.
-                }
-            }
-        }
-        hungUp.countDown();
-        while (server.isOpen()) {
-            LockSupport.park(this); // a thread inside the selector would hold up the end of the JVM for 300 ms
-            Thread.interrupted();
-        }
-    }
-
-    /** The socket stays open whatever goes wrong, because others take a refused connection for a death. */
-    private void listen() {
-        while (server.isOpen()) {
-            if (ending) {
-                endAll();
-            }
-            try {
-                Thread.interrupted(); // an interrupted thread would spin
-                selector.select(LOOK_MILLIS);
-                Set<SelectionKey> ready = selector.selectedKeys();
-                for (Iterator<SelectionKey> all = ready.iterator(); all.hasNext(); ) {
-                    SelectionKey key = all.next();
-                    all.remove();
-                    if (!key.isValid()) {
-                        continue;
-                    }
-                    if (key.attachment() instanceof Caller caller) {
-                        talk(key, caller);
-                    } else {
-                        accept();
-                    }
-                }
-                closeLate();
-            } catch (IOException | RuntimeException | Error e) {
-                if (++troubles <= REMARKED) {
-                    remark("The lifeline at " + address + " had trouble and goes on: " + e);
-                }
-                LockSupport.parkNanos(PAUSE_NANOS);
-            }
-        }
-    }
-
-    private void accept() throws IOException {
-        SocketChannel channel = server.accept();
-        if (channel == null) {
-            return;
-        }
-        boolean kept = false;
-        try {
-            InetSocketAddress from = (InetSocketAddress) channel.getRemoteAddress();
-            InetAddress peer = from.getAddress();
-            boolean itsOwn = peers.getOrDefault(peer, 0) >= CONNECTIONS_OF_A_PEER;
-            if (itsOwn || selector.keys().size() > CONNECTIONS) {
-                remark(peer, "has too many connections; some are closed");
-                if (!closeOldestSilent(caller -> !itsOwn || caller.peer.equals(peer))) {
-                    return;
-                }
-            }
-            channel.configureBlocking(false);
-            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-            Caller caller = new Caller(
-                    from, (InetSocketAddress) channel.getLocalAddress(), new LifelineVisitor(System.nanoTime()));
-            channel.register(selector, SelectionKey.OP_READ, caller);
-            peers.merge(peer, 1, Integer::sum);
-            kept = true;
-        } finally {
-            if (!kept) {
-                channel.close();
-            }
-        }
-    }
-
-    /** Returns false if all matching callers have sent a challenge. */
-    private boolean closeOldestSilent(Predicate<Caller> among) {
-        SelectionKey oldest = null;
-        for (SelectionKey key : selector.keys()) {
-            if (key.isValid()
-                    && key.attachment() instanceof Caller caller
-                    && !caller.challenged
-                    && among.test(caller)
-                    && (oldest == null || caller.since - ((Caller) oldest.attachment()).since < 0)) {
-                oldest = key;
-            }
-        }
-        if (oldest != null) {
-            close(oldest, (Caller) oldest.attachment());
-        }
-        return oldest != null;
-    }
-
-    private void talk(SelectionKey key, Caller caller) {
-        try {
-            boolean more = caller.out.hasRemaining() ? write(key, caller) : read(key, caller);
-            if (!more) {
-                close(key, caller);
-            }
-        } catch (IOException e) {
-            close(key, caller); // a peer that left is not worth a remark
-        }
-    }
-
-    /** Returns whether the connection stays. Reads no more than one challenge before it writes the answer. */
-    private boolean read(SelectionKey key, Caller caller) throws IOException {
-        in.clear().limit(caller.visitor.missing());
-        if (((SocketChannel) key.channel()).read(in) < 0) {
-            return false;
-        }
-        in.flip();
-        long now = System.nanoTime();
-        while (in.hasRemaining()) {
-            switch (caller.visitor.next(in.get(), now)) {
-                case MORE -> {}
-                case FOREIGN -> {
-                    remark(caller.peer, "sends what is no challenge, or too many; its connection is closed");
-                    return false;
-                }
-                case ANSWER -> {
-                    caller.out
-                            .clear()
-                            .put(LifelineProof.answer(run, caller.at, caller.from, caller.visitor.challenge()))
-                            .flip();
-                    caller.challenged = true;
-                    caller.visitor.answering(now);
-                    return write(key, caller);
-                }
-            }
-        }
-        return true;
-    }
-
-    private static boolean write(SelectionKey key, Caller caller) throws IOException {
-        ((SocketChannel) key.channel()).write(caller.out);
-        if (caller.out.hasRemaining()) {
-            key.interestOps(SelectionKey.OP_WRITE);
-        } else {
-            caller.visitor.answered(System.nanoTime());
-            key.interestOps(SelectionKey.OP_READ);
-        }
-        return true;
-    }
-
-    private void closeLate() {
-        long now = System.nanoTime();
-        for (SelectionKey key : Set.copyOf(selector.keys())) {
-            if (key.isValid() && key.attachment() instanceof Caller caller && now - caller.visitor.deadline() > 0) {
-                close(key, caller);
-            }
-        }
-    }
-
-    private void close(SelectionKey key, Caller caller) {
-        key.cancel();
-        try {
-            key.channel().close();
-        } catch (IOException e) {
-            // The connection is gone either way.
-        }
-        peers.computeIfPresent(caller.peer, (peer, count) -> count > 1 ? count - 1 : null);
-    }
-
-    private void remark(InetAddress peer, String what) {
-        if (remarked.size() < REMARKED && remarked.add(peer)) {
-            remark("At the lifeline " + address + ", " + peer.getHostAddress() + " " + what + ".");
-        }
-    }
-
-    private void remark(String what) {
-        try {
-            remarks.accept(what);
-        } catch (RuntimeException | Error e) {
-            // The listener has to go on.
-        }
-    }
-
-    /** For tests only, which open more listeners than a process should. */
-    void close() throws IOException {
-        server.close();
-        selector.close();
+        open.hangUp();
     }
 }

@@ -1,13 +1,7 @@
 package dev.highlander.postgres;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.net.UnknownHostException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A literal address of a machine and a port. A {@link Lifeline} listens there, and other nodes dial the same address.
@@ -18,38 +12,9 @@ import java.util.regex.Pattern;
  * @param port the port; 0 lets the system choose one
  */
 public record ListenAddress(InetAddress address, int port) {
-    private static final Pattern V4 = Pattern.compile("([0-9]{1,3}(?:\\.[0-9]{1,3}){3}):([0-9]{1,5})");
-    private static final Pattern V6 = Pattern.compile("\\[([0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*)]:([0-9]{1,5})");
-
     /** @throws IllegalArgumentException with the remedy, if the address does not identify one machine */
     public ListenAddress {
-        if (address.isAnyLocalAddress()) {
-            throw new IllegalArgumentException("Other nodes can't connect to " + address.getHostAddress()
-                    + ", which stands for all addresses of a machine. Give the one at which other nodes reach this"
-                    + " machine.");
-        }
-        if (address.isMulticastAddress()) {
-            throw new IllegalArgumentException(
-                    address.getHostAddress() + " is a multicast address. Give one of this machine alone.");
-        }
-        if (address.isLinkLocalAddress()) {
-            throw new IllegalArgumentException(address.getHostAddress()
-                    + " is a link-local address, which means another machine on each link. Give one that is routed.");
-        }
-        if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("The port " + port + " is not between 0 and 65535.");
-        }
-        if (address instanceof Inet6Address six && six.getScopeId() != 0) {
-            address = withoutScope(six);
-        }
-    }
-
-    private static InetAddress withoutScope(Inet6Address address) {
-        try {
-            return InetAddress.getByAddress(address.getAddress());
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("An address of sixteen bytes was refused.", e);
-        }
+        address = new dev.highlander.internal.lifeline.ListenAddress(address, port).address();
     }
 
     /**
@@ -58,11 +23,7 @@ public record ListenAddress(InetAddress address, int port) {
      * @throws IllegalArgumentException with the remedy, if the address does not identify one machine
      */
     public static ListenAddress of(InetSocketAddress address) {
-        if (address.isUnresolved()) {
-            throw new IllegalArgumentException("The host " + address.getHostString()
-                    + " is unknown. Give a literal address of this machine, such as 10.0.0.5.");
-        }
-        return new ListenAddress(address.getAddress(), address.getPort());
+        return wrap(dev.highlander.internal.lifeline.ListenAddress.of(address));
     }
 
     /**
@@ -71,27 +32,15 @@ public record ListenAddress(InetAddress address, int port) {
      * @throws IllegalArgumentException with the remedy, if the text has neither form
      */
     public static ListenAddress parse(String text) {
-        Matcher four = V4.matcher(text);
-        Matcher literal = four.matches() ? four : V6.matcher(text);
-        if (literal.matches()) {
-            try {
-                // The address is literal, so no name is looked up. The brackets keep an IPv6 address from being taken
-                // for a name.
-                InetAddress address =
-                        InetAddress.getByName(literal == four ? literal.group(1) : "[" + literal.group(1) + "]");
-                return new ListenAddress(address, Integer.parseInt(literal.group(2)));
-            } catch (UnknownHostException e) {
-                // The exception below explains it.
-            }
-        }
-        throw new IllegalArgumentException("\"" + printable(text)
-                + "\" is not a numeric address with a port. Give an address of this machine, not a name, such as"
-                + " 10.0.0.5:7000 or [fd00::5]:7000.");
+        return wrap(dev.highlander.internal.lifeline.ListenAddress.parse(text));
     }
 
-    private static String printable(String text) {
-        String shown = text.replaceAll("\\p{Cntrl}", "?");
-        return shown.length() > 80 ? shown.substring(0, 80) + "…" : shown;
+    static ListenAddress wrap(dev.highlander.internal.lifeline.ListenAddress at) {
+        return new ListenAddress(at.address(), at.port());
+    }
+
+    dev.highlander.internal.lifeline.ListenAddress unwrap() {
+        return new dev.highlander.internal.lifeline.ListenAddress(address, port);
     }
 
     /** Whether only nodes on this machine can dial this address. */
@@ -99,15 +48,9 @@ public record ListenAddress(InetAddress address, int port) {
         return address.isLoopbackAddress();
     }
 
-    /** Whether this machine has this address at the moment. */
-    boolean isHere() throws SocketException {
-        return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-    }
-
     /** Returns the form that {@link #parse} reads. */
     @Override
     public String toString() {
-        return (address instanceof Inet6Address ? "[" + address.getHostAddress() + "]" : address.getHostAddress()) + ":"
-                + port;
+        return unwrap().toString();
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.internal.lifeline.ProcessLifelines;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -17,7 +18,6 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
-import dev.highlander.postgres.internal.certificate.ProcessLifelines;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.Applications;
 import dev.highlander.postgres.internal.session.Connector;
@@ -27,6 +27,7 @@ import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.postgres.internal.session.UrlConnector;
 import dev.highlander.postgres.internal.url.DriverSettings;
 import dev.highlander.spi.Closing;
+import dev.highlander.spi.Listen;
 import dev.highlander.time.Time;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
@@ -60,7 +61,6 @@ public final class PostgresLocks implements Locks {
     private final SessionSettings settings;
     private final Time time;
     private final Connector connector;
-    private final boolean guarded;
     private final PostgresSession session;
     private final JobRecords jobRecords;
 
@@ -78,12 +78,11 @@ public final class PostgresLocks implements Locks {
                 builder.schema,
                 builder.synchronousHeartbeats);
         this.time = builder.time;
-        this.guarded = builder.guarded;
         this.session = new PostgresSession(
                 connector,
                 settings,
                 time,
-                builder.announcement,
+                builder.listen,
                 builder.application == null ? Applications.ofThisJvm() : builder.application);
         this.jobRecords = builder.keepsLedger || builder.storesJobs
                 ? new PostgresJobRecords(connector, settings, time, session)
@@ -116,7 +115,7 @@ public final class PostgresLocks implements Locks {
         if (closed.get()) {
             throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
         }
-        return session.claim(key, LockId.of(key, namespace()), claimant, guarded || claimant.diesWithProcess());
+        return session.claim(key, LockId.of(key, namespace()), claimant);
     }
 
     @Override
@@ -249,8 +248,7 @@ public final class PostgresLocks implements Locks {
         private String jobRecordsHint = "Call jobRecords() on the builder of PostgresLocks.";
         private boolean synchronousHeartbeats;
         private Time time = Time.system();
-        private @Nullable Supplier<@Nullable Announcement> announcement;
-        private boolean guarded;
+        private Listen listen = Listen.OFF;
         private @Nullable String application;
 
         private Builder() {}
@@ -426,10 +424,25 @@ public final class PostgresLocks implements Locks {
          * @throws IllegalStateException with the remedy, if this process can't listen at that address
          */
         public Builder listen(InetSocketAddress address) {
-            Lifeline lifeline = ProcessLifelines.at(ListenAddress.of(Objects.requireNonNull(address, "address")));
-            Announcement here = new Announcement(lifeline.run(), lifeline.address());
-            announcement = () -> here;
-            guarded = false;
+            ListenAddress at = ListenAddress.of(Objects.requireNonNull(address, "address"));
+            ProcessLifelines.at(at.unwrap());
+            return listen(at.toString());
+        }
+
+        /**
+         * Works like {@link #listen(InetSocketAddress)}, and can find the address itself. {@code auto} takes the local address
+         * of the route to the database, unless it is public, and a free port. {@code auto:7000} fixes the port. {@code
+         * 10.0.0.5:7000} names both. The default is {@code off}.
+         *
+         * @throws IllegalArgumentException with the remedy, for any other text
+         */
+        public Builder listen(String where) {
+            return listen(Listen.parse(where));
+        }
+
+        /** Works like {@link #listen(String)}, for a framework that has read the setting already. */
+        public Builder listen(Listen setting) {
+            listen = Objects.requireNonNull(setting, "setting");
             return this;
         }
 
@@ -441,9 +454,11 @@ public final class PostgresLocks implements Locks {
          *     calls it, so it must return at once
          */
         public Builder guardedBy(Supplier<@Nullable Announcement> guard) {
-            announcement = Objects.requireNonNull(guard, "guard");
-            guarded = true;
-            return this;
+            Objects.requireNonNull(guard, "guard");
+            return listen(Listen.OFF.guardedBy(() -> {
+                Announcement present = guard.get();
+                return present == null ? null : present.run().hex() + " " + present.at();
+            }));
         }
 
         /**
@@ -451,6 +466,7 @@ public final class PostgresLocks implements Locks {
          *
          * @throws IllegalArgumentException if not exactly one of URL, data source and source of connections was given, the
          *     settings of the data source can't be read, or a setting of the connection contradicts the lease
+         * @throws IllegalStateException with the remedy, if this process can't listen at a named address
          */
         public PostgresLocks connect() {
             Node named = node == null ? Node.here() : node;

@@ -1,9 +1,5 @@
 package dev.highlander.postgres;
 
-import java.security.MessageDigest;
-import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,21 +7,15 @@ import org.jspecify.annotations.Nullable;
  * process that knows it is either the right one, or can read the database. Keep it out of logs.
  */
 public final class RunId {
-    private static final int BYTES = 16;
+    final dev.highlander.internal.lifeline.RunId id;
 
-    private static final SecureRandom RANDOM = new SecureRandom();
-
-    private final byte[] bytes;
-
-    private RunId(byte[] bytes) {
-        this.bytes = bytes;
+    private RunId(dev.highlander.internal.lifeline.RunId id) {
+        this.id = id;
     }
 
     /** A new random id. */
     public static RunId random() {
-        byte[] bytes = new byte[BYTES];
-        RANDOM.nextBytes(bytes);
-        return new RunId(bytes);
+        return new RunId(dev.highlander.internal.lifeline.RunId.random());
     }
 
     /**
@@ -34,34 +24,27 @@ public final class RunId {
      * @throws IllegalArgumentException for anything but 32 hexadecimal digits; the message does not repeat them
      */
     public static RunId parse(String hex) {
-        if (hex.length() != 2 * BYTES) {
-            throw new IllegalArgumentException("A run id has 32 hexadecimal digits, not " + hex.length() + ".");
-        }
-        try {
-            return new RunId(HexFormat.of().parseHex(hex));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("A run id has hexadecimal digits only.");
-        }
+        return new RunId(dev.highlander.internal.lifeline.RunId.parse(hex));
     }
 
     /** Returns the id as 32 hexadecimal digits. */
     public String hex() {
-        return HexFormat.of().formatHex(bytes);
+        return id.hex();
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof RunId run && MessageDigest.isEqual(bytes, run.bytes);
+        return other instanceof RunId run && id.equals(run.id);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        return id.hashCode();
     }
 
     /** Returns only the first digits, because the id is a secret. */
     @Override
     public String toString() {
-        return hex().substring(0, 6) + "…";
+        return id.toString();
     }
 }

@@ -10,7 +10,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import dev.highlander.postgres.internal.certificate.Certificates;
 import dev.highlander.time.Time;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String TOP = "dev.highlander.postgres";
     private static final String PROTOCOL = TOP + ".internal.protocol";
-    private static final String CERTIFICATE = TOP + ".internal.certificate";
     private static final String URL = TOP + ".internal.url";
     private static final String SESSION = TOP + ".internal.session";
     private static final String PROVIDER = TOP + ".internal.provider";
@@ -39,9 +37,8 @@ class ArchitectureTest {
 
     @Test
     void each_package_knows_only_the_packages_below_it() {
-        refuse(PROTOCOL, CERTIFICATE, URL, SESSION, PROVIDER);
-        refuse(CERTIFICATE, URL, SESSION, PROVIDER);
-        refuse(URL, CERTIFICATE, SESSION, PROVIDER);
+        refuse(PROTOCOL, URL, SESSION, PROVIDER);
+        refuse(URL, SESSION, PROVIDER);
         refuse(SESSION, PROVIDER);
         refuse(TOP, PROVIDER);
     }
@@ -58,28 +55,22 @@ class ArchitectureTest {
                 .check(MODULE);
     }
 
-    /** The two sockets are released types, so they can't move to the packages that use them. */
+    /** The socket factory is a released type, so it can't move to the package that uses it. */
     @Test
-    void internal_packages_use_only_values_and_two_sockets_of_the_released_types() {
+    void internal_packages_use_only_values_and_the_socket_factory_of_the_released_types() {
         noClasses()
                 .that()
-                .resideInAnyPackage(PROTOCOL, CERTIFICATE, URL, SESSION)
+                .resideInAnyPackage(PROTOCOL, URL, SESSION)
                 .should()
                 .dependOnClassesThat(resideInAPackage(TOP)
-                        .and(DescribedPredicate.not(belongToAnyOf(
-                                Announcement.class,
-                                RunId.class,
-                                ListenAddress.class,
-                                LedgerTerm.class,
-                                Lifeline.class,
-                                WakeableSocketFactory.class))))
+                        .and(DescribedPredicate.not(belongToAnyOf(LedgerTerm.class, WakeableSocketFactory.class))))
                 .check(MODULE);
     }
 
     @Test
     void the_machines_have_no_threads_no_input_or_output_and_no_clock() {
         noClasses()
-                .that(are(resideInAPackage(PROTOCOL).or(belongToAnyOf(Certificates.class))))
+                .that(are(resideInAPackage(PROTOCOL)))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                                 "java.sql..", "java.io..", "java.nio..", "java.util.concurrent..", "org.postgresql..")

@@ -2,9 +2,12 @@ package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.LifelineProof;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.internal.certificate.LifelineProof;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.Message;
 import dev.highlander.postgres.internal.protocol.Presence;

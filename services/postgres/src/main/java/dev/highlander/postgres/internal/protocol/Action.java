@@ -1,8 +1,8 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Loss;
-import dev.highlander.postgres.Announcement;
 import dev.highlander.spi.Sent;
 import java.util.Set;
 

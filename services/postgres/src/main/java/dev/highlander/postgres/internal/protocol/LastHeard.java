@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.RunId;
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.RunId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
-import dev.highlander.postgres.Announcement;
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.AnnouncementFormat;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.protocol.LastHeard.Said;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
 import dev.highlander.postgres.internal.protocol.Tenures.Tenure;

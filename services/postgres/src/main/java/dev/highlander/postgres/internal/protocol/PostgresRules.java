@@ -1,8 +1,8 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.LedgerTerm.Outcome;
-import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.protocol.LastHeard.Said;
 import dev.highlander.spi.Sent;
 import java.util.Collection;
@@ -118,21 +118,6 @@ public class PostgresRules {
     long previous(LedgerView ledger, LockId lock) {
         LedgerRow row = ledger.last().get(lock);
         return row == null || row.end() == Outcome.LOST || !ledger.present().equals(row.written()) ? 0 : row.token();
-    }
-
-    /** Rule 8: only an orderly end of a connection points to a death. A firewall or another machine can cause a reset. */
-    public boolean isHangUp(boolean orderly) {
-        return orderly;
-    }
-
-    /**
-     * Rule 8: a refused connection proves the death of a run that answered at that address within a lease and then hung up.
-     *
-     * @param answered whether the run has answered at the address, and no other run has since
-     * @param age the time since the sending of the last challenge that it answered
-     */
-    public boolean provesDeath(boolean answered, long age, long leaseNanos, boolean hungUp) {
-        return answered && age <= leaseNanos && hungUp;
     }
 
     /** Rule 8: a certificate ends a settle only if the dead run was the lock's last one at the mark, and still is. */

@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.protocol;
 
-import dev.highlander.postgres.Announcement;
+import dev.highlander.internal.lifeline.Announcement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

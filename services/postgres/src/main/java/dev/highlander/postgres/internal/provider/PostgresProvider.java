@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.provider;
 
 import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
 import java.util.Set;
@@ -35,7 +36,7 @@ public final class PostgresProvider implements LockServiceProvider {
 
     @Override
     public Set<String> settings() {
-        return Set.of("ledger", "ledger-schema", "job-records", "user", "password", "application");
+        return Set.of("ledger", "ledger-schema", "job-records", "user", "password", "application", Listen.SETTING);
     }
 
     @Override

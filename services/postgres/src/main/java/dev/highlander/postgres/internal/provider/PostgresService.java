@@ -9,7 +9,6 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
-import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresBounds;
 import dev.highlander.postgres.PostgresLocks;
@@ -18,6 +17,7 @@ import dev.highlander.postgres.PostgresNotes;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.session.VisitorMessages;
 import dev.highlander.spi.Explanation;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
@@ -25,8 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The advisory locks of one Postgres database.
@@ -34,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param url the database, with the user and the password of the settings
  * @param settings the other settings
  * @param jobRecordsHint tells the user how to turn the records of jobs on
- * @param guard announces the guard of a command to other nodes; null without certificates of death
+ * @param listen the setting for certificates of death
  */
 public record PostgresService(
         Namespace namespace,
@@ -42,7 +40,7 @@ public record PostgresService(
         ServiceUrl settings,
         boolean urlHasSecret,
         String jobRecordsHint,
-        @Nullable Supplier<@Nullable Announcement> guard)
+        Listen listen)
         implements LockService {
     static PostgresService of(LockSettings given, Context context) {
         ServiceUrl settings = ServiceUrl.ofValues(given, context);
@@ -55,12 +53,17 @@ public record PostgresService(
         url = settings.get("user").map(url::withUser).orElse(url);
         url = settings.get("password").map(url::withPassword).orElse(url);
         return new PostgresService(
-                given.namespace(), url, settings, hasSecret, context.howToTurnOn("job-records"), null);
+                given.namespace(),
+                url,
+                settings,
+                hasSecret,
+                context.howToTurnOn("job-records"),
+                Listen.of(settings, context));
     }
 
-    /** Returns a copy for the command line, which may have added a password to the URL and may have a guard that listens. */
-    public PostgresService with(DatabaseUrl complete, @Nullable Supplier<@Nullable Announcement> listening) {
-        return new PostgresService(namespace, complete, settings, urlHasSecret, jobRecordsHint, listening);
+    /** Returns a copy for the command line, which may have added a password to the URL. */
+    public PostgresService with(DatabaseUrl complete) {
+        return new PostgresService(namespace, complete, settings, urlHasSecret, jobRecordsHint, listen);
     }
 
     public boolean keepsLedger() {
@@ -82,7 +85,7 @@ public record PostgresService(
         if (application.isPresent()) {
             builder.application(application.get());
         }
-        return (guard == null ? builder : builder.guardedBy(guard)).connect();
+        return builder.listen(listen).connect();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition.Problem;
@@ -7,8 +9,6 @@ import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.protocol.Action;
 import dev.highlander.postgres.internal.protocol.Event;
 import dev.highlander.postgres.internal.protocol.Intervals;

@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.lock.Condition.Problem;
-import dev.highlander.postgres.internal.protocol.AnnouncementFormat;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Reply;

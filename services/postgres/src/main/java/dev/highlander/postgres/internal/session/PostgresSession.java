@@ -1,5 +1,8 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.AnnouncementFormat;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
@@ -13,15 +16,14 @@ import dev.highlander.lock.Listeners;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.certificate.LifelineCaller;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.protocol.Request;
 import dev.highlander.spi.Conditions;
+import dev.highlander.spi.Lifelines;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.MessageBoard;
 import dev.highlander.spi.NoteBoard;
 import dev.highlander.spi.Sent;
@@ -44,7 +46,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +72,8 @@ public final class PostgresSession implements Runnable {
     public final NoteBoard notes = new NoteBoard(new NoteStore(), this::recall);
     private final NodeNotes nodeNotes;
     private final Conversation conversation;
-    private final @Nullable LifelineCaller lifelineCaller;
+    private final Lifelines lifelines;
+    private final boolean listens;
     private final @Nullable Applications applications;
     private final JdbcNeighbours neighbours;
     private final LogInLimit logInLimit;
@@ -131,11 +134,7 @@ public final class PostgresSession implements Runnable {
     }
 
     public PostgresSession(
-            Connector connector,
-            SessionSettings settings,
-            Time time,
-            @Nullable Supplier<@Nullable Announcement> announcement,
-            @Nullable String application) {
+            Connector connector, SessionSettings settings, Time time, Listen listen, @Nullable String application) {
         this.connector = connector;
         this.settings = settings;
         this.lease = settings.lease();
@@ -145,12 +144,13 @@ public final class PostgresSession implements Runnable {
         this.logInLimit = new LogInLimit(lease);
         PostgresProtocol protocol = new PostgresProtocol(
                 lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
-        if (announcement != null) {
-            protocol.announcing(announcement);
+        this.listens = listen.isOn();
+        // A lock stays held while this process lives, so the death of a guard alone ends no settle of a living holder.
+        this.lifelines =
+                Lifelines.open(listen.guardAlone(), node, lease, time, conditions, messages, this::post, new Deaths());
+        if (listens) {
+            protocol.announcing(this::announcement);
         }
-        this.lifelineCaller = announcement == null
-                ? null
-                : new LifelineCaller(node.name(), lease, time, run -> ended(run, false), run -> ended(run, true));
         this.conversation = new Conversation(lease, time, protocol, this::post, this::confirmed);
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
         this.nodeNotes = new NodeNotes(settings, time, notes::read);
@@ -189,19 +189,32 @@ public final class PostgresSession implements Runnable {
         thread.start();
     }
 
-    /** {@code dies} is whether the child certainly ends with the announced process. */
-    public Claim claim(Key key, LockId lock, Claimant claimant, boolean dies) {
-        return conversation.claim(key, lock, claimant, dies);
+    public Claim claim(Key key, LockId lock, Claimant claimant) {
+        return conversation.claim(key, lock, claimant, lifelines.covers(claimant));
     }
 
-    private void ended(RunId run, boolean certainly) {
-        post(() -> {
-            if (certainly) {
-                conversation.certified(run);
-            } else {
-                conversation.hungUp(run);
-            }
-        });
+    private @Nullable Announcement announcement() {
+        String text = lifelines.announcement();
+        return text == null ? null : AnnouncementFormat.parseAll(text).get(0);
+    }
+
+    /** On Postgres each announcement has one process. */
+    private final class Deaths implements Lifelines.Watcher {
+        @Override
+        public void dead(String announcement) {
+            conversation.certified(
+                    AnnouncementFormat.parseAll(announcement).get(0).run());
+        }
+
+        @Override
+        public void hungUp(String run) {
+            conversation.hungUp(RunId.parse(run));
+        }
+
+        @Override
+        public void look() {
+            // A notification reports each release.
+        }
     }
 
     public CompletableFuture<Optional<Holder>> holder(LockId lock) {
@@ -365,9 +378,7 @@ public final class PostgresSession implements Runnable {
             }
         }
         try {
-            if (lifelineCaller != null) {
-                lifelineCaller.close();
-            }
+            lifelines.close();
             become(Condition.closed());
         } finally {
             finished.complete(null);
@@ -396,6 +407,9 @@ public final class PostgresSession implements Runnable {
             Admission.Admitted admitted = new Admission(link.connection(), settings, poolerCheck).admit();
             SessionConnection made =
                     new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
+            if (listens) {
+                lifelines.connected(link.connection().getMetaData().getURL());
+            }
             made.requests().warmUp();
             made.requests().readPlaces();
             neighbours.look(made.plain());
@@ -425,11 +439,10 @@ public final class PostgresSession implements Runnable {
 
     /** Loads the code of a takeover. The reported hang-up has no effect, because no process has that random run id. */
     private void rehearse() {
-
-        if (lifelineCaller != null) {
-            ended(RunId.random(), false);
+        if (listens) {
+            post(() -> conversation.hungUp(RunId.random()));
         }
-        TakeoverRehearsal.once(time, lifelineCaller != null);
+        TakeoverRehearsal.once(time, listens);
     }
 
     private void converse(SessionConnection present) throws SQLException, RefusedException {
@@ -557,13 +570,14 @@ public final class PostgresSession implements Runnable {
 
     /** The number of processes that have answered lately. */
     public int answering() {
-        return lifelineCaller == null ? 0 : lifelineCaller.answering();
+        return lifelines.answering();
     }
 
     /** Watches the processes that run keys wanted here. */
     private void watch() {
-        if (lifelineCaller != null) {
-            conversation.takeRunners().ifPresent(lifelineCaller::watch);
+        Optional<Set<Announcement>> runners = conversation.takeRunners();
+        if (runners.isPresent()) {
+            lifelines.watch(runners.get().stream().map(AnnouncementFormat::wire).collect(Collectors.toSet()));
         }
     }
 

@@ -1,5 +1,13 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.AnnouncementFormat;
+import dev.highlander.internal.lifeline.CertificateRules;
+import dev.highlander.internal.lifeline.Certificates;
+import dev.highlander.internal.lifeline.Certificates.Event;
+import dev.highlander.internal.lifeline.LifelineProof;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
@@ -9,19 +17,12 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.certificate.Certificates;
-import dev.highlander.postgres.internal.certificate.Certificates.Event;
-import dev.highlander.postgres.internal.certificate.LifelineProof;
-import dev.highlander.postgres.internal.protocol.AnnouncementFormat;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
-import dev.highlander.postgres.internal.protocol.PostgresRules;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.protocol.Request;
 import dev.highlander.spi.Closing;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.Sent;
 import dev.highlander.time.Time;
 import java.net.InetAddress;
@@ -114,7 +115,7 @@ final class TakeoverRehearsal implements Claimant {
             return false;
         }
         Certificates certificates =
-                new Certificates(new PostgresRules(), Lease.DEFAULT.nanos(), () -> new byte[LifelineProof.NONCE]);
+                new Certificates(new CertificateRules(), Lease.DEFAULT.nanos(), () -> new byte[LifelineProof.NONCE]);
         certificates.on(new Event.Watch(Set.of(other)), 0);
         for (Certificates.Action action : certificates.on(new Event.Connected(1, HERE), 0)) {
             if (action instanceof Certificates.Action.Challenge challenge) {
@@ -149,9 +150,9 @@ final class TakeoverRehearsal implements Claimant {
         };
         SessionSettings settings =
                 new SessionSettings(Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false);
-        PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), null, NAME);
+        PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), Listen.OFF, NAME);
         session.start();
-        session.claim(Key.number(1), LockId.of(1), this, false).withdraw();
+        session.claim(Key.number(1), LockId.of(1), this).withdraw();
         CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();
         Closing.await(session.close(unreleased::complete), unreleased, Lease.DEFAULT);
         return session.conditions.present();

@@ -2,13 +2,13 @@ package dev.highlander.postgres.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.certificate.Certificates;
-import dev.highlander.postgres.internal.certificate.Certificates.Action;
-import dev.highlander.postgres.internal.certificate.Certificates.Event;
-import dev.highlander.postgres.internal.certificate.LifelineProof;
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.Certificates;
+import dev.highlander.internal.lifeline.Certificates.Action;
+import dev.highlander.internal.lifeline.Certificates.Event;
+import dev.highlander.internal.lifeline.LifelineProof;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.InetSocketAddress;

@@ -1,10 +1,11 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.CertificateRules;
+import dev.highlander.internal.lifeline.Certificates;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.certificate.Certificates;
 import dev.highlander.postgres.internal.protocol.SimLifelines.Flaw;
 import dev.highlander.postgres.internal.protocol.SimLifelines.Listening;
 import dev.highlander.spi.Sent;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
 final class CertificateMutants {
     private CertificateMutants() {}
 
-    private static final SimLifelines.Makers CERTIFICATES = with(new PostgresRules());
+    private static final SimLifelines.Makers CERTIFICATES = with(new CertificateRules());
 
     static final Listening REAL = new Listening(PostgresProtocol::new, CERTIFICATES, Flaw.NONE);
 
@@ -49,7 +50,7 @@ final class CertificateMutants {
         return all;
     }
 
-    private static SimLifelines.Makers with(PostgresRules rules) {
+    private static SimLifelines.Makers with(CertificateRules rules) {
         return (lease, nonces) -> new Certificates(rules, lease, nonces);
     }
 
@@ -57,14 +58,14 @@ final class CertificateMutants {
         return new Listening(PostgresProtocol::new, makers, Flaw.NONE);
     }
 
-    private static final class NeverAnswered extends PostgresRules {
+    private static final class NeverAnswered extends CertificateRules {
         @Override
         public boolean provesDeath(boolean answered, long age, long leaseNanos, boolean hungUp) {
             return true;
         }
     }
 
-    private static final class LongAgo extends PostgresRules {
+    private static final class LongAgo extends CertificateRules {
         @Override
         public boolean provesDeath(boolean answered, long age, long leaseNanos, boolean hungUp) {
             return super.provesDeath(answered, 0, leaseNanos, hungUp);
@@ -73,7 +74,7 @@ final class CertificateMutants {
 
     private static final class EndIsDeath extends Certificates {
         EndIsDeath(long lease, Supplier<byte[]> nonces) {
-            super(new PostgresRules(), lease, nonces);
+            super(new CertificateRules(), lease, nonces);
         }
 
         @Override
@@ -91,7 +92,7 @@ final class CertificateMutants {
         }
     }
 
-    private static final class ResetIsEnd extends PostgresRules {
+    private static final class ResetIsEnd extends CertificateRules {
         @Override
         public boolean isHangUp(boolean orderly) {
             return true;
@@ -100,7 +101,7 @@ final class CertificateMutants {
 
     private static final class ResetIsRefusal extends Certificates {
         ResetIsRefusal(long lease, Supplier<byte[]> nonces) {
-            super(new PostgresRules(), lease, nonces);
+            super(new CertificateRules(), lease, nonces);
         }
 
         @Override

@@ -8,10 +8,11 @@ import static dev.highlander.postgres.internal.protocol.HandTurned.OTHER_KEY;
 import static dev.highlander.postgres.internal.protocol.HandTurned.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.AnnouncementFormat;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Loss;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

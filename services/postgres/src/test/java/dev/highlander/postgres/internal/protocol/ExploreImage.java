@@ -1,11 +1,11 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.explore.Image;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.HexFormat;

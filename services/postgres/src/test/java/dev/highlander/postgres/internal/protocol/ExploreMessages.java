@@ -1,9 +1,10 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.AnnouncementFormat;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import java.util.HashSet;
 import java.util.List;

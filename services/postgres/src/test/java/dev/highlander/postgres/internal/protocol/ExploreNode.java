@@ -2,6 +2,7 @@ package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.Reason;
 import dev.highlander.State;
+import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.singleton.ExploreSingleton;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -10,7 +11,6 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.internal.protocol.ExploreConfig.Promise;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
 import dev.highlander.postgres.internal.session.Conversation;

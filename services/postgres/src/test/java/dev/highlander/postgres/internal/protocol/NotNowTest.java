@@ -6,10 +6,10 @@ import static dev.highlander.postgres.internal.protocol.HandTurned.LEASE;
 import static dev.highlander.postgres.internal.protocol.HandTurned.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Loss;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.highlander.postgres.internal.protocol;
 
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.internal.certificate.Certificates;
-import dev.highlander.postgres.internal.certificate.Certificates.Event;
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.Certificates;
+import dev.highlander.internal.lifeline.Certificates.Event;
 import dev.highlander.time.Time;
 import java.net.InetSocketAddress;
 import java.util.HashMap;

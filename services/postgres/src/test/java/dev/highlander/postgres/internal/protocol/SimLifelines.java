@@ -1,11 +1,11 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.Certificates;
+import dev.highlander.internal.lifeline.LifelineProof;
+import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.certificate.Certificates;
-import dev.highlander.postgres.internal.certificate.LifelineProof;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.internal.protocol.SimFault.Moment;
 import dev.highlander.postgres.internal.protocol.SimOptions.Beyond;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;

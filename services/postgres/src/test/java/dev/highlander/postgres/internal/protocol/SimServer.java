@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.SimOptions.Beyond;

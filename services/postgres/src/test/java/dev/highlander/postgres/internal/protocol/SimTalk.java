@@ -1,9 +1,9 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
-import dev.highlander.postgres.Announcement;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
 import dev.highlander.postgres.internal.session.Conversation;
 import dev.highlander.postgres.internal.session.Problems;

@@ -18,7 +18,7 @@ class SpecificationTest {
     private static final List<String> PACKAGES = List.of(
             "dev.highlander.postgres.internal.protocol.",
             "dev.highlander.postgres.internal.session.",
-            "dev.highlander.postgres.internal.certificate.",
+            "dev.highlander.internal.lifeline.",
             "dev.highlander.postgres.",
             "dev.highlander.internal.singleton.",
             "dev.highlander.spi.",

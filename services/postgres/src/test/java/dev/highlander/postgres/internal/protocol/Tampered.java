@@ -1,8 +1,8 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.RunId;
 import dev.highlander.spi.Sent;
 import java.util.ArrayList;
 import java.util.List;

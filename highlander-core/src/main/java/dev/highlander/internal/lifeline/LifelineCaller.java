@@ -1,12 +1,10 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
+import dev.highlander.internal.lifeline.Certificates.Action;
+import dev.highlander.internal.lifeline.Certificates.Event;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.certificate.Certificates.Action;
-import dev.highlander.postgres.internal.certificate.Certificates.Event;
-import dev.highlander.postgres.internal.protocol.PostgresRules;
 import dev.highlander.time.Time;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -19,13 +17,14 @@ import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +32,29 @@ import org.jspecify.annotations.Nullable;
  * blocking. It uses one connection for each watched process, however many keys that process runs.
  */
 public final class LifelineCaller {
-    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+    private static final System.Logger LOG = System.getLogger("dev.highlander");
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final long PAUSE_NANOS = 200_000_000L;
-    private static final long LONGEST_WAIT_MILLIS = 60_000;
+
+    /** The node for which this thread asks. All calls come from this thread. */
+    public interface Owner {
+        /** All processes of a watched text are certainly dead. */
+        void dead(String announcement);
+
+        /** The run may be dead. */
+        void hungUp(RunId run);
+
+        void nudged();
+
+        /** The processes that the node announces. */
+        List<Announcement> own();
+
+        /** Sends messages to the other nodes. */
+        void send(List<String> messages);
+
+        /** The problem of {@link Reachability} has changed. */
+        void problem(Optional<Problem> present);
+    }
 
     private static final class Call {
         private final long number;
@@ -52,25 +70,25 @@ public final class LifelineCaller {
     private final String node;
     private final Time time;
     private final Certificates certificates;
-    private final Consumer<RunId> hungUp;
-    private final Consumer<RunId> certified;
+    private final Watchlist watchlist = new Watchlist();
+    private final Reachability reachability;
+    private final Owner owner;
+    private final long longestWaitMillis;
     private final Selector selector;
     private final Map<Long, Call> calls = new HashMap<>();
     private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
     private final Queue<Action> pending = new ArrayDeque<>();
+    private Optional<Problem> problem = Optional.empty();
     private volatile boolean closed;
     private volatile int answering;
 
-    /**
-     * {@code hungUp} gets each run that may be dead, and {@code certified} each run that is certainly dead. This thread calls
-     * both.
-     */
-    public LifelineCaller(String node, Lease lease, Time time, Consumer<RunId> hungUp, Consumer<RunId> certified) {
+    public LifelineCaller(String node, Lease lease, Time time, Owner owner) {
         this.node = node;
         this.time = time;
-        this.hungUp = hungUp;
-        this.certified = certified;
-        this.certificates = new Certificates(new PostgresRules(), lease.nanos(), LifelineCaller::nonce);
+        this.owner = owner;
+        this.longestWaitMillis = lease.length().toMillis();
+        this.reachability = new Reachability(node, lease.nanos());
+        this.certificates = new Certificates(new CertificateRules(), lease.nanos(), LifelineCaller::nonce);
         OsRefusal.prepare();
         try {
             this.selector = Selector.open();
@@ -83,16 +101,34 @@ public final class LifelineCaller {
     private static byte[] nonce() {
         byte[] nonce = new byte[LifelineProof.NONCE];
         RANDOM.nextBytes(nonce);
+        LifelineProof.askForNudges(nonce);
         return nonce;
     }
 
-    /** Replaces the set of watched runs. May be called from any thread. */
-    public void watch(Set<Announcement> names) {
-        inbox.add(() -> on(new Event.Watch(names)));
-        selector.wakeup();
+    /** Replaces the watched texts, each of which announces processes. May be called from any thread. */
+    public void watch(Set<String> announcements) {
+        Set<String> texts = new LinkedHashSet<>(announcements);
+        post(() -> {
+            watchlist.replace(texts, certificates::isCertified).forEach(owner::dead);
+            on(new Event.Watch(watchlist.processes()));
+        });
     }
 
-    /** The number of processes that have answered lately. */
+    /** Takes a text of another node. May be called from any thread. */
+    public void heard(String text) {
+        if (Reachability.mayConcern(text)) {
+            post(() -> reachability.heard(text, owner.own(), now()));
+        }
+    }
+
+    private void post(Runnable work) {
+        if (!closed) {
+            inbox.add(work);
+            selector.wakeup();
+        }
+    }
+
+    /** The number of watched texts whose processes have answered lately. */
     public int answering() {
         return answering;
     }
@@ -130,9 +166,9 @@ public final class LifelineCaller {
     private void turn() throws IOException {
         Thread.interrupted(); // otherwise select would not wait
         long wake = certificates.wakeAt();
-        long wait = wake == Long.MAX_VALUE ? LONGEST_WAIT_MILLIS : (wake - now()) / 1_000_000 + 1;
+        long wait = wake == Long.MAX_VALUE ? longestWaitMillis : (wake - now()) / 1_000_000 + 1;
         if (inbox.isEmpty() && wait > 0) {
-            selector.select(Math.min(LONGEST_WAIT_MILLIS, wait));
+            selector.select(Math.min(longestWaitMillis, wait));
         } else {
             selector.selectNow();
         }
@@ -153,7 +189,21 @@ public final class LifelineCaller {
         for (Action action = pending.poll(); action != null; action = pending.poll()) {
             carryOut(action);
         }
-        answering = certificates.answering(now());
+        report();
+    }
+
+    private void report() {
+        Set<RunId> runs = certificates.answering(now());
+        answering = watchlist.covered(runs);
+        List<String> messages = reachability.look(watchlist.processes(), runs, now());
+        if (!messages.isEmpty()) {
+            owner.send(messages);
+        }
+        Optional<Problem> present = reachability.problem();
+        if (!present.equals(problem)) {
+            problem = present;
+            owner.problem(present);
+        }
     }
 
     private void on(Event event) {
@@ -174,9 +224,10 @@ public final class LifelineCaller {
                     node,
                     lives.run());
         } else if (action instanceof Action.HungUp gone) {
-            hungUp.accept(gone.run());
+            owner.hungUp(gone.run());
         } else if (action instanceof Action.Certified dead) {
-            certified.accept(dead.run()); // first, because the first log line of a JVM takes longer than a takeover
+            // First, because the first log line of a JVM takes longer than a takeover.
+            watchlist.certified(dead.run()).forEach(owner::dead);
             LOG.log(
                     Level.INFO,
                     "node {0}: the process that ran as {1} is dead, since it is refused where it answered.",
@@ -254,7 +305,11 @@ public final class LifelineCaller {
             } else if (!call.answer.hasRemaining()) {
                 byte[] answer = call.answer.array().clone();
                 call.answer.clear();
-                on(new Event.Answered(call.number, answer));
+                if (LifelineProof.isNudge(answer)) {
+                    owner.nudged();
+                } else {
+                    on(new Event.Answered(call.number, answer));
+                }
             }
         } catch (IOException e) {
             end(call, false);

@@ -1,8 +1,5 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
-import dev.highlander.postgres.Lifeline;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Locale;
@@ -10,22 +7,31 @@ import java.util.Map;
 
 /** The lifelines of this process, one for each address. They stay open until the process ends. */
 public final class ProcessLifelines {
-    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+    private static final System.Logger LOG = System.getLogger("dev.highlander");
     private static final Map<ListenAddress, Lifeline> OPEN = new HashMap<>();
 
     private ProcessLifelines() {}
 
-    public static synchronized Lifeline at(ListenAddress address) {
+    /** @throws IllegalArgumentException on Windows */
+    public static void refuseWindows() {
         if (System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows")) {
             throw new IllegalArgumentException(
                     "On Windows, a refused connection is not known to prove that a process is dead."
-                            + " Leave listen(...) out.");
+                            + " Leave listen out.");
         }
+    }
+
+    /** @throws IllegalStateException with the remedy, if this process can't listen at that address */
+    public static synchronized Lifeline at(ListenAddress address) {
+        refuseWindows();
         Lifeline open = OPEN.get(address);
         if (open == null) {
             try {
                 open = Lifeline.open(
-                        RunId.random(), address, remark -> LOG.log(System.Logger.Level.WARNING, "{0}", remark));
+                        RunId.random(),
+                        address,
+                        remark -> LOG.log(System.Logger.Level.WARNING, "{0}", remark),
+                        reached -> LOG.log(System.Logger.Level.INFO, "{0}", reached));
             } catch (IOException e) {
                 throw new IllegalStateException(String.valueOf(e.getMessage()), e);
             }
@@ -34,6 +40,8 @@ public final class ProcessLifelines {
                         System.Logger.Level.WARNING,
                         "Only nodes on this machine can ask at {0}, a loopback address.",
                         open.address());
+            } else {
+                LOG.log(System.Logger.Level.INFO, "This process answers other nodes at {0}.", open.address());
             }
             OPEN.put(address, open);
         }

@@ -1,10 +1,9 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -15,6 +14,9 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>The answer contains both addresses of the connection, as each side sees them. So no answer is right if something
  * between them translates addresses or makes a second connection.
+ *
+ * <p>A listener may also send a nudge, which has the length of an answer. A caller asks for nudges by the first bytes of its
+ * nonce. Version 0.2.0 knows no nudges: its listeners accept any nonce, and its callers do not ask.
  */
 public final class LifelineProof {
     public static final int NONCE = 16;
@@ -25,7 +27,28 @@ public final class LifelineProof {
     private static final byte[] LABEL = "highlander lifeline 1".getBytes(StandardCharsets.US_ASCII);
     private static final String ALGORITHM = "HmacSHA256";
 
+    private static final byte[] WANTS_NUDGES = "ndg1".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NUDGE = Arrays.copyOf("HLlook1\n".getBytes(StandardCharsets.US_ASCII), ANSWER);
+
     private LifelineProof() {}
+
+    /** Marks a random nonce as that of a caller who understands nudges. It keeps 96 random bits. */
+    static void askForNudges(byte[] nonce) {
+        System.arraycopy(WANTS_NUDGES, 0, nonce, 0, WANTS_NUDGES.length);
+    }
+
+    static boolean asksForNudges(byte[] challenge) {
+        int from = GREETING.length;
+        return Arrays.equals(challenge, from, from + WANTS_NUDGES.length, WANTS_NUDGES, 0, WANTS_NUDGES.length);
+    }
+
+    static byte[] nudge() {
+        return NUDGE.clone();
+    }
+
+    static boolean isNudge(byte[] bytes) {
+        return Arrays.equals(bytes, NUDGE);
+    }
 
     /** The socket address at which a lifeline listens. */
     public static InetSocketAddress socket(ListenAddress at) {

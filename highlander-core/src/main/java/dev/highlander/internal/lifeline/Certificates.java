@@ -1,9 +1,5 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.protocol.PostgresRules;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -14,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If one run answers at an address, then another, then the first one again, the address belongs to several machines,
  * and is never used again. The same holds for a run that is announced at two addresses.
  *
- * <p>This is rule 8 of {@link PostgresRules}.
+ * <p>The deciding conditions are in {@link CertificateRules}.
  */
 public class Certificates {
     /** The most runs that are watched. The death of any other run only costs a settle. */
@@ -120,7 +117,7 @@ public class Certificates {
         private boolean ambiguous;
     }
 
-    private final PostgresRules rules;
+    private final CertificateRules rules;
     private final long lease;
     private final Supplier<byte[]> nonces;
     private final Map<RunId, Line> lines = new LinkedHashMap<>();
@@ -131,7 +128,7 @@ public class Certificates {
     private long lastConnection;
 
     /** {@code lease} is in nanoseconds; {@code nonces} gives random bytes that nobody can guess. */
-    public Certificates(PostgresRules rules, long lease, Supplier<byte[]> nonces) {
+    public Certificates(CertificateRules rules, long lease, Supplier<byte[]> nonces) {
         this.rules = rules;
         this.lease = lease;
         this.nonces = nonces;
@@ -185,11 +182,12 @@ public class Certificates {
         return dead.contains(run);
     }
 
-    /** The number of runs that have answered within the last lease. Their deaths would be known. */
-    int answering(long now) {
-        return (int) lines.values().stream()
+    /** The runs that have answered within the last lease. Their deaths would be known. */
+    Set<RunId> answering(long now) {
+        return lines.values().stream()
                 .filter(line -> line.answered && now - line.answeredFrom <= lease)
-                .count();
+                .map(line -> line.to.run())
+                .collect(Collectors.toSet());
     }
 
     /** Dials, challenges and gives up connections whose time has come. */

@@ -1,13 +1,9 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.certificate.Certificates.Action;
-import dev.highlander.postgres.internal.certificate.Certificates.Event;
-import dev.highlander.postgres.internal.protocol.PostgresRules;
+import dev.highlander.internal.lifeline.Certificates.Action;
+import dev.highlander.internal.lifeline.Certificates.Event;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +25,7 @@ class CertificatesTest {
 
     private final List<Action> ordered = new ArrayList<>();
     private final Certificates certificates =
-            new Certificates(new PostgresRules(), LEASE, () -> new byte[LifelineProof.NONCE]);
+            new Certificates(new CertificateRules(), LEASE, () -> new byte[LifelineProof.NONCE]);
     private long now = SECOND;
 
     private static Announcement announced(String run, String at) {
@@ -263,7 +259,7 @@ class CertificatesTest {
                 now);
 
         the(Action.HangUp.class);
-        assertThat(certificates.answering(now)).isZero();
+        assertThat(certificates.answering(now).size()).isZero();
     }
 
     @Test
@@ -384,12 +380,12 @@ class CertificatesTest {
     @Test
     void who_answers_is_counted_for_a_lease_from_its_challenge() {
         answered(A);
-        assertThat(certificates.answering(now)).isEqualTo(1);
-        assertThat(certificates.answering(now + LEASE)).isEqualTo(1);
-        assertThat(certificates.answering(now + LEASE + 1)).isZero();
+        assertThat(certificates.answering(now).size()).isEqualTo(1);
+        assertThat(certificates.answering(now + LEASE).size()).isEqualTo(1);
+        assertThat(certificates.answering(now + LEASE + 1).size()).isZero();
 
         watch(A, ELSEWHERE);
-        assertThat(certificates.answering(now))
+        assertThat(certificates.answering(now).size())
                 .as("with one that has not answered")
                 .isEqualTo(1);
     }

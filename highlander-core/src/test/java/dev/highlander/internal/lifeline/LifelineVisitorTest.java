@@ -1,14 +1,13 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
-import static dev.highlander.postgres.internal.certificate.LifelineVisitor.Verdict.ANSWER;
-import static dev.highlander.postgres.internal.certificate.LifelineVisitor.Verdict.FOREIGN;
-import static dev.highlander.postgres.internal.certificate.LifelineVisitor.Verdict.MORE;
+import static dev.highlander.internal.lifeline.LifelineVisitor.Verdict.ANSWER;
+import static dev.highlander.internal.lifeline.LifelineVisitor.Verdict.FOREIGN;
+import static dev.highlander.internal.lifeline.LifelineVisitor.Verdict.MORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.internal.lifeline.LifelineVisitor.Verdict;
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.RunId;
-import dev.highlander.postgres.internal.certificate.LifelineVisitor.Verdict;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
 import dev.highlander.lock.Lease;
 

@@ -1,11 +1,8 @@
-package dev.highlander.postgres;
+package dev.highlander.internal.lifeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import dev.highlander.postgres.internal.certificate.LifelineProof;
-import dev.highlander.postgres.internal.certificate.LifelineVisitor;
 import dev.highlander.testlog.LogOfFailures;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -43,7 +40,7 @@ class LifelineTest {
 
     @BeforeEach
     void open() throws IOException {
-        lifeline = Lifeline.open(run, ANY_PORT, remarks::add);
+        lifeline = Lifeline.open(run, ANY_PORT, remarks::add, reached -> {});
     }
 
     @AfterEach
@@ -225,7 +222,7 @@ class LifelineTest {
 
     @Test
     void an_address_that_is_taken_is_refused_with_the_remedy() {
-        assertThatThrownBy(() -> Lifeline.open(run, lifeline.address(), remarks::add))
+        assertThatThrownBy(() -> Lifeline.open(run, lifeline.address(), remarks::add, reached -> {}))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("Nobody can listen at " + lifeline.address() + ": ")
                 .hasMessageContaining("each highlander needs one of its own");
@@ -233,7 +230,7 @@ class LifelineTest {
 
     @Test
     void an_address_of_another_machine_is_refused() {
-        assertThatThrownBy(() -> Lifeline.open(run, ListenAddress.parse("192.0.2.1:0"), remarks::add))
+        assertThatThrownBy(() -> Lifeline.open(run, ListenAddress.parse("192.0.2.1:0"), remarks::add, reached -> {}))
                 .isInstanceOf(IOException.class)
                 .hasMessage("Nobody can listen at 192.0.2.1:0, since this machine has no such address. Give one that it"
                         + " has.");
@@ -244,7 +241,7 @@ class LifelineTest {
         private Listener() {}
 
         public static void main(String[] args) throws Exception {
-            Lifeline lifeline = Lifeline.open(RunId.parse(args[0]), ANY_PORT, remark -> {});
+            Lifeline lifeline = Lifeline.open(RunId.parse(args[0]), ANY_PORT, remark -> {}, reached -> {});
             Process child = new ProcessBuilder("sleep", "1000").inheritIO().start();
             System.out.println(lifeline.address() + " " + child.pid());
             new CountDownLatch(1).await();
@@ -274,7 +271,7 @@ class LifelineTest {
 
             signal("STOP", process.pid());
             Path stat = Path.of("/proc/" + process.pid() + "/stat");
-            await().atMost(Nodes.PATIENCE).until(() -> Files.readString(stat).contains(") T "));
+            Await.until(() -> Files.readString(stat).contains(") T "));
             socket.getOutputStream().write(challenge(2));
             Socket whileFrozen = dial(where);
             whileFrozen.getOutputStream().write(challenge(3));

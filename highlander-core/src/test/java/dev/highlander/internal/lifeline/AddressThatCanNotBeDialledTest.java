@@ -1,21 +1,16 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Lease;
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.Lifeline;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.Nodes;
-import dev.highlander.postgres.RunId;
+import dev.highlander.spi.Lifelines;
+import dev.highlander.spi.Listen;
 import dev.highlander.testlog.LogOfFailures;
-import dev.highlander.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,16 +23,10 @@ class AddressThatCanNotBeDialledTest {
         private Asks() {}
 
         public static void main(String[] args) throws Exception {
-            RunId run = RunId.random();
-            Lifeline lifeline = Lifeline.open(run, ListenAddress.parse("127.0.0.1:0"), remark -> {});
-            LifelineCaller lifelines = new LifelineCaller(
-                    "asks", Lease.of(Duration.ofMinutes(5)), Time.system(), hungUp -> {}, certified -> {});
-            lifelines.watch(new LinkedHashSet<>(List.of(
-                    new Announcement(RunId.random(), ListenAddress.parse("[fd00::1]:1")),
-                    new Announcement(run, lifeline.address()))));
-            while (lifelines.answering() == 0) {
-                LockSupport.parkNanos(5_000_000);
-            }
+            Lifelines lifelines =
+                    new Watching("asks", Listen.parse("127.0.0.1:0"), Lease.of(Duration.ofMinutes(5))).lifelines;
+            lifelines.watch(new LinkedHashSet<>(List.of(RunId.random().hex() + " [::1]:1", lifelines.announcement())));
+            Await.until(() -> lifelines.answering() > 0);
             System.exit(0);
         }
     }
@@ -54,7 +43,7 @@ class AddressThatCanNotBeDialledTest {
                 .redirectError(LogOfFailures.ofChild())
                 .start();
         try {
-            assertThat(process.waitFor(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(process.exitValue()).isZero();
         } finally {

@@ -1,11 +1,10 @@
-package dev.highlander.postgres.internal.protocol;
+package dev.highlander.internal.lifeline;
 
-import dev.highlander.postgres.Announcement;
-import dev.highlander.postgres.ListenAddress;
-import dev.highlander.postgres.RunId;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads an {@link Announcement} as two words of a message. */
+/** Writes and reads an {@link Announcement} as two words. A comma separates the announcements of several processes. */
 public final class AnnouncementFormat {
     /** The latest result, because a node repeats the same words for thousands of keys. */
     private static volatile @Nullable Read latest;
@@ -19,7 +18,7 @@ public final class AnnouncementFormat {
     }
 
     /** Reads the words of {@link #wire}; returns null for anything else. */
-    static @Nullable Announcement parse(String run, String at) {
+    public static @Nullable Announcement parse(String run, String at) {
         Read before = latest;
         if (before != null && before.run.equals(run) && before.at.equals(at)) {
             return before.read;
@@ -31,5 +30,19 @@ public final class AnnouncementFormat {
         } catch (IllegalArgumentException e) {
             return null;
         }
+    }
+
+    /** Reads all processes of a text. Returns none if one is unreadable, because the death of the others would prove nothing. */
+    public static List<Announcement> parseAll(String text) {
+        List<Announcement> all = new ArrayList<>();
+        for (String process : text.split(",", -1)) {
+            String[] words = process.split(" ", -1);
+            Announcement read = words.length == 2 ? parse(words[0], words[1]) : null;
+            if (read == null) {
+                return List.of();
+            }
+            all.add(read);
+        }
+        return all;
     }
 }

@@ -1,4 +1,4 @@
-package dev.highlander.postgres.internal.certificate;
+package dev.highlander.internal.lifeline;
 
 import java.io.IOException;
 import java.net.ConnectException;

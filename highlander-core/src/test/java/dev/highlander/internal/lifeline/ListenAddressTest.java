@@ -1,4 +1,4 @@
-package dev.highlander.postgres;
+package dev.highlander.internal.lifeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

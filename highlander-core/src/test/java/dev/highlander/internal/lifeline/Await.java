@@ -1,0 +1,22 @@
+package dev.highlander.internal.lifeline;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+
+/** Waits for a state that sends no signal. */
+final class Await {
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private Await() {}
+
+    static void until(Callable<Boolean> reached) throws Exception {
+        long start = System.nanoTime();
+        while (!reached.call()) {
+            if (System.nanoTime() - start > PATIENCE.toNanos()) {
+                throw new AssertionError("The state was not reached within " + PATIENCE + ".");
+            }
+            LockSupport.parkNanos(5_000_000);
+        }
+    }
+}
