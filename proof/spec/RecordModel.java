@@ -24,6 +24,7 @@ public final class RecordModel {
     static final String CLEAN = "takes a free key", DEAD = "takes the key of a run that is over", WAITED = "takes an unsealed key";
     static final String FENCES = "fences a run", STANDS_IN = "creates a stand-in", AFTER_RESTORE = "starts after the restore";
     static final String AFTER_FOREIGN = "takes the key from the foreign elector", FOREIGN_TAKES = "the foreign elector takes a held key";
+    static final String CERTIFIED = "takes a key on a certificate";
 
     static final List<Check> CHECKS = List.of(
             new Check("plain", 2, 2, 3, "late stale", HOLDS, CLEAN, DEAD, WAITED, FENCES, STANDS_IN),
@@ -33,6 +34,11 @@ public final class RecordModel {
             new Check("restore", 2, 1, 2, "late stale restore", HOLDS, CLEAN, DEAD, AFTER_RESTORE),
             new Check("restore-deletions", 2, 1, 2, "delete restore", HOLDS, CLEAN, DEAD, AFTER_RESTORE),
             new Check("shared", 2, 1, 3, "late stale foreign", HOLDS, CLEAN, AFTER_FOREIGN, FOREIGN_TAKES),
+            new Check("certificates", 2, 1, 3, "late stale kill", HOLDS, CLEAN, DEAD, CERTIFIED),
+            new Check("certificates-deletions", 2, 1, 2, "late kill delete edit", HOLDS, WAITED, CERTIFIED),
+            new Check("certificates-3-nodes", 3, 1, 3, "kill", HOLDS, CLEAN, DEAD, CERTIFIED),
+            new Check("certificates-restore", 2, 1, 2, "kill restore", HOLDS, AFTER_RESTORE, CERTIFIED),
+            new Check("certificates-shared", 2, 1, 3, "late kill foreign", HOLDS, AFTER_FOREIGN, CERTIFIED),
             // The rules of the tables, moved to records as they are.
             new Check("table-rules", 2, 1, 3, "late stale absenceFrees heartbeatAlone newKeyIsFree", HOLDS, CLEAN, DEAD),
             new Check("table-rules-deletions", 2, 1, 2, "delete absenceFrees heartbeatAlone newKeyIsFree", TWO),
@@ -56,6 +62,10 @@ public final class RecordModel {
             new Check("noSeal", 2, 1, 2, "edit noSeal", TWO),
             new Check("sealWithoutTime", 2, 1, 2, "foreign sealWithoutTime", TWO),
             new Check("sharedNotRenewed", 2, 1, 2, "foreign sharedNotRenewed", TWO),
+            new Check("announcesEveryClaim", 2, 1, 2, "kill announcesEveryClaim", TWO),
+            new Check("grantIgnoresAnnouncement", 2, 1, 2, "kill grantIgnoresAnnouncement", TWO),
+            new Check("certificateEndsRun", 2, 1, 2, "kill certificateEndsRun", TWO),
+            new Check("certificateFreesUnsealedKey", 2, 1, 2, "kill foreign certificateFreesUnsealedKey", TWO),
             // The stated limits.
             new Check("limit-quick-restore", 2, 1, 2, "restore noOutage", TWO),
             new Check("limit-shared-deleted", 2, 1, 2, "foreign delete", TWO));
@@ -70,24 +80,28 @@ public final class RecordModel {
     /** A state is an array of small numbers. These classes hold places in it. */
     final class Store {
         final int[] run = fields(runs, 2), runAge = fields(runs, 2);
+        /** The node + 1 whose process the key names. An edit and the foreign elector leave it in place. */
+        final int announced = field(2);
         final int key = field(3), holder = field(2), token = field(2), keyAge = field(2);
     }
 
     final class Node {
         /** The present run + 1, and the age of its last heartbeat. */
-        final int run = field(3), lease = field(2);
+        final int run = field(runs < 4 ? 2 : 3), lease = field(2);
         /** The hold, the age of the heartbeat that it rests on, and the last token that was granted or given back. */
         final int token = field(2), holdRun = field(2), holdAge = field(2), child = field(1), last = field(2);
         /** A write that is under way. */
         final int write = field(2), writeRun = field(2), writeToken = field(2), matches = field(2);
         /** A view that is under way and shows the key as this run's. */
         final int viewToken = field(2), viewAge = field(2);
+        /** Whether the process is dead, whether the first claim's child dies with it, and whether the write and the view name it. */
+        final int dead = field(1), mortal = field(1), writeNames = field(1), viewNames = field(1);
     }
 
     final Check check;
     final Set<String> words;
     final int runs, still;
-    final boolean late, stale, deletes, edits, restores, foreign;
+    final boolean late, stale, deletes, edits, restores, foreign, kills;
     final List<Integer> widths = new ArrayList<>();
     final Store live, backup;
     final Node[] nodes;
@@ -107,6 +121,7 @@ public final class RecordModel {
         edits = has("edit");
         restores = has("restore");
         foreign = has("foreign");
+        kills = has("kill");
         live = new Store();
         backup = restores ? new Store() : live;
         nodes = new Node[check.nodes];
@@ -148,6 +163,12 @@ public final class RecordModel {
         if (s[me.run] != 0) {
             step(n, "ends its run", with(s, me.run, 0));
         }
+        if (kills && s[me.dead] == 0) {
+            step(n, "is killed", with(s, me.dead, 1, me.run, 0, me.child, s[me.mortal] == 1 ? 0 : s[me.child], me.mortal, 0));
+            if (s[me.token] == 0) {
+                step(n, "has another claim come first", with(s, me.mortal, 1 - s[me.mortal]));
+            }
+        }
         if (s[me.child] == 1) {
             step(n, "stops the child", with(s, me.child, 0));
         } else if (s[me.token] != 0 && s[me.holdAge] < L) {
@@ -157,7 +178,7 @@ public final class RecordModel {
         }
         if (s[me.viewToken] != 0) {
             int age = has("trustFromReceipt") ? 0 : has("tornView") ? s[me.lease] : s[me.viewAge];
-            trust(s, n, s[me.viewToken], age, "reads an old view");
+            trust(s, n, s[me.viewToken], age, s[me.viewNames], "reads an old view");
         }
     }
 
@@ -166,7 +187,7 @@ public final class RecordModel {
         Node me = nodes[n];
         int r = s[me.run] - 1;
         if (r < 0) {
-            for (int i = n * check.runsOfNode; i < (n + 1) * check.runsOfNode; i++) {
+            for (int i = n * check.runsOfNode; i < (n + 1) * check.runsOfNode && s[me.dead] == 0; i++) {
                 if (isForgotten(s, me, i)) {
                     step(n, "begins a run", with(s, me.run, i + 1, me.lease, 0, live.run[i], ALIVE, live.runAge[i], 0));
                     break;
@@ -206,16 +227,23 @@ public final class RecordModel {
             ownKeySteps(s, n, r);
             return;
         }
-        // Rule 5.
+        // Rules 5 and 11.
         int holder = s[live.run[s[live.holder]]];
+        boolean isCertified = s[live.announced] != 0 && s[nodes[s[live.announced] - 1].dead] == 1;
         String why = key == FREE ? CLEAN
+                : isCertified && (key == HELD || has("certificateFreesUnsealedKey")) ? CERTIFIED
                 : key == HELD && (holder == OVER || (holder == ABSENT && has("absenceFrees"))) ? DEAD
                 : key >= NEW && s[live.keyAge] >= still ? (key == FOREIGN ? AFTER_FOREIGN : WAITED)
                 : null;
         int token = 1 + (has("tokenPlusOne") ? s[live.token] : Math.max(s[live.token], Math.max(s[me.last], s[written[Q]])));
         if (why != null && s[me.token] == 0 && token <= check.highestToken) {
-            send(with(s, me.write, TAKE, me.writeRun, r, me.writeToken, token), n, why);
+            send(with(s, me.write, TAKE, me.writeRun, r, me.writeToken, token, me.writeNames, names(s, me)), n, why);
         }
+    }
+
+    /** Rule 10. */
+    int names(byte[] s, Node me) {
+        return has("announcesEveryClaim") ? 1 : s[me.mortal];
     }
 
     void ownKeySteps(byte[] s, int n, int r) {
@@ -226,9 +254,10 @@ public final class RecordModel {
             if (foreign && !has("sharedNotRenewed")) {
                 age = Math.max(age, s[live.keyAge]);
             }
-            trust(s, n, token, age, "reads a view");
+            int names = Integer.signum(s[live.announced]);
+            trust(s, n, token, age, names, "reads a view");
             if (stale) {
-                step(n, "has a view made for it", with(s, me.viewToken, token, me.viewAge, age));
+                step(n, "has a view made for it", with(s, me.viewToken, token, me.viewAge, age, me.viewNames, names));
             }
         }
         if (foreign && s[me.token] == token) {
@@ -236,18 +265,20 @@ public final class RecordModel {
         }
         if (s[me.child] == 0 || has("releaseEarly")) { // rule 6
             byte[] t = with(s, me.write, RELEASE, me.writeRun, 0, me.writeToken, token, me.last, Math.max(token, s[me.last]));
+            t[me.writeNames] = 0;
             t[me.token] = s[me.child] == 0 ? 0 : t[me.token];
             send(t, n, "releases the key");
         }
     }
 
     /** Rule 3: a view shows the key as this run's, and a heartbeat that was sent {@code age} ticks ago. */
-    void trust(byte[] s, int n, int token, int age, String label) {
+    void trust(byte[] s, int n, int token, int age, int names, String label) {
         Node me = nodes[n];
         int r = s[me.run] - 1;
         if (s[me.token] == token && s[me.holdRun] == r) {
             step(n, label, with(s, me.holdAge, Math.min(age, s[me.holdAge])));
-        } else if (s[me.token] == 0 && (token > s[me.last] || has("tokenRunsAgain"))) {
+        } else if (s[me.token] == 0 && (token > s[me.last] || has("tokenRunsAgain"))
+                && (names == names(s, me) || has("grantIgnoresAnnouncement"))) {
             step(n, label + " and is granted the key", with(s, me.token, token, me.holdRun, r, me.holdAge, age, me.last, token));
         }
     }
@@ -266,6 +297,7 @@ public final class RecordModel {
     byte[] execute(byte[] s, Node me) {
         byte[] t = with(s, live.key, s[me.write] == TAKE ? HELD : FREE, live.holder, s[me.writeRun], live.keyAge, 0);
         t[live.token] = s[me.writeToken];
+        t[live.announced] = (byte) (s[me.writeNames] * (List.of(nodes).indexOf(me) + 1));
         t[written[0]] = (byte) Math.max(s[written[0]], s[me.writeToken]);
         t[me.write] = 0;
         return changed(t);
@@ -292,11 +324,11 @@ public final class RecordModel {
             Node owner = nodes[r / check.runsOfNode];
             int state = s[live.run[r]];
             if (state == ALIVE || state == STAND_IN) {
-                if (s[live.runAge[r]] >= still) {
+                if (s[live.runAge[r]] >= still || (s[owner.dead] == 1 && has("certificateEndsRun"))) {
                     step(-1, FENCES, with(s, live.run[r], OVER));
                 }
                 boolean isDown = s[owner.token] == 0 || s[owner.holdRun] != r;
-                if (s[owner.run] != r + 1 && (isDown || has("overEarly"))) {
+                if (s[owner.run] != r + 1 && s[owner.dead] == 0 && (isDown || has("overEarly"))) {
                     step(r / check.runsOfNode, "marks its old run as over", with(s, live.run[r], OVER));
                 }
             } else if (state == OVER) {
@@ -312,7 +344,7 @@ public final class RecordModel {
             for (int r = 0; r < runs; r++) {
                 step(-1, "deletes a run by hand", with(s, live.run[r], ABSENT));
             }
-            step(-1, "deletes the key by hand", changed(with(s, live.key, ABSENT, live.token, 0)));
+            step(-1, "deletes the key by hand", changed(with(s, live.key, ABSENT, live.token, 0, live.announced, 0)));
         }
         if (edits) { // also puts back an old copy that says "free" after a deletion
             step(-1, "empties the holder by hand", changed(with(s, live.key, has("noSeal") ? FREE : EMPTIED, live.keyAge, 0)));
@@ -382,13 +414,16 @@ public final class RecordModel {
                 t[me.token] = t[me.holdRun] = t[me.holdAge] = 0;
             }
             if (t[me.write] == 0 || (t[me.matches] == 0 && !keepsDeadWrites)) {
-                t[me.write] = t[me.writeRun] = t[me.writeToken] = t[me.matches] = 0;
+                t[me.write] = t[me.writeRun] = t[me.writeToken] = t[me.matches] = t[me.writeNames] = 0;
             }
             if (t[me.run] == 0) {
                 t[me.lease] = t[me.viewToken] = 0;
             }
             if (t[me.viewToken] == 0 || (t[me.viewAge] > L && !keepsOldViews)) {
-                t[me.viewToken] = t[me.viewAge] = 0;
+                t[me.viewToken] = t[me.viewAge] = t[me.viewNames] = 0;
+            }
+            if (t[me.dead] == 1) {
+                t[me.last] = 0;
             }
         }
         for (int r = 0; r < runs; r++) {
@@ -560,7 +595,7 @@ public final class RecordModel {
         }
         boolean reached = labels.containsAll(List.of(check.reaches));
         boolean isRight = result.equals(check.expected) && reached;
-        System.out.printf("%-6s%-24s%-15s%9d states%s%s%n", isRight ? "ok" : "WRONG", check.name, result, count,
+        System.out.printf("%-6s%-29s%-15s%9d states%s%s%n", isRight ? "ok" : "WRONG", check.name, result, count,
                 way.isEmpty() ? "" : ", " + way.size() + " steps", reached ? "" : ", a step was never taken");
         if (printsWay || !isRight) {
             way.forEach(each -> System.out.println("        " + each));

@@ -5,6 +5,7 @@ import dev.highlander.spi.Moment;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** An order of the {@link RecordProtocol} to its runner. */
 public sealed interface Action {
@@ -43,6 +44,12 @@ public sealed interface Action {
 
     /** A view has shown the heartbeat that was sent at {@code sent}. This precedes the extensions that follow from it. */
     record Confirmed(Moment sent) implements Action {}
+
+    /** Watch the processes of these announcements, and no others. Report their deaths to {@link RecordProtocol#certified}. */
+    record Watch(Set<String> announcements) implements Action {}
+
+    /** This node has waited in full for a key whose holder fell silent. */
+    record Settled() implements Action {}
 
     /** A text has arrived. */
     record Told(String text) implements Action {}

@@ -58,8 +58,11 @@ final class Drafts {
         return new Create(contest.name, content("", now.wallMicros(), ofKey(contest.key), now));
     }
 
-    Replace take(Reading old, Contest contest, Run run, long token, long previous, Moment now) {
+    Replace take(Reading old, Contest contest, Run run, long token, long previous, String announcement, Moment now) {
         Map<String, String> facts = ofKey(contest.key);
+        if (!announcement.isEmpty()) {
+            facts.put(Reading.ANNOUNCEMENT, announcement);
+        }
         facts.put(Reading.NODE, identity.node());
         facts.put(Reading.RUN, run.id);
         facts.put(Reading.LEASE, leaseMillis());

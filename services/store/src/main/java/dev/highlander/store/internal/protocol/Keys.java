@@ -5,10 +5,12 @@ import dev.highlander.spi.Moment;
 import dev.highlander.store.internal.protocol.Contest.Tenure;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ class Keys {
     private final View view;
     private final Drafts drafts;
     private final Orders orders;
+    private final Deaths deaths;
 
     /** In an order that differs by node, so that nodes seldom race for the same key. */
     private final Map<String, Contest> contests;
@@ -33,11 +36,12 @@ class Keys {
     private final Map<Long, Contest> byHold = new HashMap<>();
     private long lastHold;
 
-    Keys(RecordRules rules, Identity identity, View view, Drafts drafts, Orders orders) {
+    Keys(RecordRules rules, Identity identity, View view, Drafts drafts, Orders orders, Deaths deaths) {
         this.rules = rules;
         this.view = view;
         this.drafts = drafts;
         this.orders = orders;
+        this.deaths = deaths;
         int salt = 2 * identity.node().hashCode() * 0x9E3779B9 + 1;
         this.contests = new TreeMap<>(
                 Comparator.comparingInt((String name) -> name.hashCode() * salt).thenComparing(name -> name));
@@ -50,6 +54,7 @@ class Keys {
     }
 
     void withdraw(long claim) {
+        deaths.withdraw(claim);
         Contest contest = byClaim.remove(claim);
         if (contest != null) {
             contest.claims.remove(claim);
@@ -77,6 +82,10 @@ class Keys {
 
     boolean holdsAny() {
         return !byHold.isEmpty();
+    }
+
+    boolean wantsAnyOf(String run) {
+        return view.keysOf(run).stream().anyMatch(contests::containsKey);
     }
 
     void loseAll(Loss why) {
@@ -139,6 +148,7 @@ class Keys {
 
     /** Grants the keys that this run has taken, and takes those that it may. */
     void pursue(Run run, Moment now) {
+        Set<String> announcements = new HashSet<>();
         for (Contest contest : contests.values()) {
             if (contest.held != null || contest.claims.isEmpty()) {
                 continue;
@@ -150,17 +160,21 @@ class Keys {
                 }
             } else if (key.run().equals(run.name)) {
                 grant(contest, key, run, now);
-            } else if (mayTake(contest, key, now)
-                    && orders.hasCome(contest.leftUntil, now.at())
-                    && orders.mayWrite(contest.name, key, now.at())) {
-                take(contest, key, run, now);
+            } else {
+                announcements.add(deaths.announced(key));
+                if (mayTake(contest, key, now)
+                        && orders.hasCome(contest.leftUntil, now.at())
+                        && orders.mayWrite(contest.name, key, now.at())) {
+                    take(contest, key, run, now);
+                }
             }
         }
+        deaths.watch(announcements);
     }
 
     private void grant(Contest contest, Reading key, Run run, Moment now) {
         Moment from = trustFrom(contest, key, run, now);
-        if (from == null || !isUnused(contest, key)) {
+        if (from == null || !isGrantable(contest, key)) {
             return;
         }
         Tenure held = new Tenure(++lastHold, contest.claims.element(), run, key.token(), from);
@@ -174,6 +188,12 @@ class Keys {
         orders.add(new Action.Grant(held.claim, held.id, held.token, previous, from));
     }
 
+    private boolean isGrantable(Contest contest, Reading key) {
+        return !contest.claims.isEmpty()
+                && isUnused(contest, key)
+                && deaths.isAnnouncedFor(contest.claims.element(), key);
+    }
+
     /** A token that was released or lost never runs again. */
     boolean isUnused(Contest contest, Reading key) {
         return contest.firstTaken > 0 && key.token() >= contest.firstTaken;
@@ -181,6 +201,9 @@ class Keys {
 
     /** Whether the view proves that all earlier children of the key are down. A missing record proves nothing. */
     boolean mayTake(Contest contest, Reading key, Moment now) {
+        if (deaths.hasEnded(key)) {
+            return true;
+        }
         if (!key.isSealed()) {
             return standsStill(contest, key, now.at());
         }
@@ -209,7 +232,8 @@ class Keys {
         long token = rules.nextToken(key.token(), Math.max(contest.lastGranted, contest.firstTaken), now);
         long previous = !key.isSealed() ? 0 : key.run().isEmpty() ? key.previous() : key.token();
         contest.firstTaken = contest.firstTaken == 0 ? token : contest.firstTaken;
-        orders.write(drafts.take(key, contest, run, token, previous, now), key);
+        String announcement = deaths.announcement(contest.claims.element());
+        orders.write(drafts.take(key, contest, run, token, previous, announcement, now), key);
     }
 
     /** Frees the keys that the view shows as this run's, and that it does not use. That covers takes whose reply was lost. */
@@ -231,10 +255,7 @@ class Keys {
 
     boolean mayRelease(@Nullable Contest contest, Reading key, Run run, Moment now) {
         return contest == null
-                || (contest.held == null
-                        && (contest.claims.isEmpty()
-                                || !isUnused(contest, key)
-                                || trustFrom(contest, key, run, now) == null));
+                || (contest.held == null && (!isGrantable(contest, key) || trustFrom(contest, key, run, now) == null));
     }
 
     /** Forgets the keys that this node neither wants nor has. */

@@ -20,6 +20,8 @@ public record Reading(Item item, boolean isSealed, long seenAt) {
     static final String TOKEN = "token";
     /** Of a key: the token of the latest term before its holder's that may have started a child; absent if that is unknown. */
     static final String PREVIOUS = "previous";
+    /** Of a key: names the processes that its holder's child can't outlive; absent if it can. */
+    static final String ANNOUNCEMENT = "announcement";
     /** Of a run: all its children are down, and it starts none. */
     static final String OVER = "over";
 

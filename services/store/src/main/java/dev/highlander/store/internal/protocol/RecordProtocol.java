@@ -6,6 +6,7 @@ import dev.highlander.store.spi.Item;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Decides which keys one node holds, in a store that can compare and set a record. Events and the time go in, actions come out. Call
  * {@link #step} after events, and at {@link #wakeAt}. The rules are in {@code proof/spec/record.md}.
  *
- * <p>This class has the rules for runs and views, and {@link Keys} has those for keys. It is not final, so that tests can drop each rule.
+ * <p>This class has the rules for runs and views, {@link Keys} has those for keys, and {@link Deaths} those for certificates. It is
+ * not final, so that tests can drop each rule.
  */
 public class RecordProtocol {
     private static final long NEVER = Long.MAX_VALUE;
@@ -25,6 +27,7 @@ public class RecordProtocol {
     private final View view;
     private final Drafts drafts;
     private final Orders orders;
+    private final Deaths deaths;
     private final Keys keys;
     private final Mail mail = new Mail();
 
@@ -46,27 +49,29 @@ public class RecordProtocol {
 
     /** {@code ids} makes a random id for each run. */
     public RecordProtocol(RecordRules rules, Identity identity, Supplier<String> ids) {
-        this(rules, identity, ids, Keys::new);
+        this(rules, identity, ids, Keys::new, Deaths::new);
     }
 
-    RecordProtocol(RecordRules rules, Identity identity, Supplier<String> ids, KeyRules keyRules) {
+    RecordProtocol(RecordRules rules, Identity identity, Supplier<String> ids, KeyRules keyRules, Function<Orders, Deaths> deathRules) {
         this.rules = rules;
         this.identity = identity;
         this.ids = ids;
         this.view = new View(rules);
         this.drafts = new Drafts(rules, identity);
         this.orders = new Orders(rules);
-        this.keys = keyRules.of(rules, identity, view, drafts, orders);
+        this.deaths = deathRules.apply(orders);
+        this.keys = keyRules.of(rules, identity, view, drafts, orders, deaths);
     }
 
     interface KeyRules {
-        Keys of(RecordRules rules, Identity identity, View view, Drafts drafts, Orders orders);
+        Keys of(RecordRules rules, Identity identity, View view, Drafts drafts, Orders orders, Deaths deaths);
     }
 
     // Events of this node.
 
     /** {@code name} is the name of the key's record. */
-    public void claim(long claim, String name, String key, boolean isShared) {
+    public void claim(long claim, String name, String key, boolean isShared, boolean diesWithProcess) {
+        deaths.claim(claim, diesWithProcess);
         keys.claim(claim, name, key, isShared);
     }
 
@@ -78,6 +83,16 @@ public class RecordProtocol {
     public void release(long hold, boolean neverRan, long now) {
         keys.released(hold, neverRan, now);
         failedWhileClosing = false;
+    }
+
+    /** Names the processes that would run a child of this node now. Empty if other nodes can't watch them. */
+    public void announce(String announcement) {
+        deaths.announce(announcement);
+    }
+
+    /** All processes of a watched announcement are certainly dead. */
+    public void certified(String announcement) {
+        deaths.certified(announcement);
     }
 
     public void say(String text) {
@@ -329,6 +344,9 @@ public class RecordProtocol {
                     && view.keysOf(other.name()).isEmpty();
             if ((isSpent || (standsStill && !other.isOver())) && orders.mayWrite(other.name(), other, now.at())) {
                 orders.write(isSpent ? new Action.Delete(other.item()) : drafts.over(other.item(), now), other);
+                if (keys.wantsAnyOf(other.name())) {
+                    orders.add(new Action.Settled());
+                }
             }
         }
     }

@@ -58,6 +58,7 @@ public class RecordRules {
                 content.fact(Reading.LEASE),
                 content.fact(Reading.TOKEN),
                 content.fact(Reading.PREVIOUS),
+                content.fact(Reading.ANNOUNCEMENT),
                 content.fact(Reading.OVER)));
     }
 

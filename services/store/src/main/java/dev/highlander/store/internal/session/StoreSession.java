@@ -98,7 +98,7 @@ final class StoreSession {
 
     Claim claim(Key key, String name, boolean isShared, Claimant claimant) {
         return claimants.claim(
-                key, claimant, claim -> handle(() -> protocol.claim(claim, name, key.toString(), isShared)));
+                key, claimant, claim -> handle(() -> protocol.claim(claim, name, key.toString(), isShared, claimant.diesWithProcess())));
     }
 
     /** Withdraws every claim, and waits until the node has left the store, unless a claimant calls this. */

@@ -29,6 +29,10 @@ final class ExplorationTest {
     private static final List<Strike> LATE_TAKEOVER_AND_DELETION =
             List.of(LATE_TAKEOVER.get(0), LATE_TAKEOVER.get(1), new Strike(DELETION, 4, 4));
 
+    /** A tree gets its turn between the take and the grant. */
+    private static final List<Strike> KILL_AFTER_A_WITHDRAWAL =
+            List.of(new Strike(Move.WITHDRAWS_ITS_TASK, 0, 0), new Strike(Move.IS_KILLED, 0, 1));
+
     @ParameterizedTest
     @MethodSource("dev.highlander.store.internal.protocol.ExploreWorld$Move#faults")
     @Tag("thorough")
@@ -45,6 +49,8 @@ final class ExplorationTest {
 
     static Stream<List<Strike>> two_faults() {
         return Stream.of(
+                KILL_AFTER_A_WITHDRAWAL,
+                List.of(new Strike(WRITE_IS_LATE, 0, 0), new Strike(Move.IS_KILLED, 0, 1)),
                 List.of(new Strike(IS_CUT_OFF, 0, 0), new Strike(DELETION, 0, 1)),
                 List.of(new Strike(Move.FREEZES, 0, 0), new Strike(DELETION, 0, 0)),
                 List.of(new Strike(Move.FREEZES, 0, 0), new Strike(Move.EDIT, 0, 0)),
@@ -62,6 +68,12 @@ final class ExplorationTest {
     @Tag("thorough")
     void a_heartbeat_that_creates_a_run_is_found() {
         assertFound(Mutant.BEAT_CREATES, LATE_TAKEOVER_AND_DELETION);
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_tree_that_runs_under_the_announcement_of_a_task_is_found() {
+        assertFound(Mutant.GRANT_IGNORES_ANNOUNCEMENT, KILL_AFTER_A_WITHDRAWAL);
     }
 
     private static void assertHolds(List<Strike> plan) {

@@ -12,10 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The real protocol with one claim, and a child that starts at once and works until its deadline. Time moves in half leases. */
+/** The real protocol with one claim, and a child that starts at once and works until its deadline. Time moves in half leases. A node
+ * that listens claims the key for a task, and then for a tree. */
 final class ExploreNode {
     static final String KEY = "key";
     static final long TICK = Lease.DEFAULT.nanos() / 2;
+
+    private static final long TASK = 1;
+    private static final long TREE = 2;
 
     private final RecordProtocol protocol;
     private final List<Action.Write> writes = new ArrayList<>();
@@ -28,6 +32,7 @@ final class ExploreNode {
     private long hold;
     private long token;
     private long deadBy;
+    private boolean isTree;
 
     sealed interface Event {}
 
@@ -40,7 +45,10 @@ final class ExploreNode {
 
     record Failed(int write) implements Event {}
 
+    record Certified(String process) implements Event {}
+
     enum Plain implements Event {
+        WITHDRAWS_ITS_TASK,
         VIEW_ENDS,
         CHILD_ENDS,
         CLOSES
@@ -51,13 +59,18 @@ final class ExploreNode {
      *
      * @param writes those that have no answer yet
      * @param token that of the running child, or zero
+     * @param treeEnds when the running tree ends if the node is killed, or zero
      */
-    record Facts(List<Action.Write> writes, boolean follows, SimRecords shown, long token, boolean isFinished) {}
+    record Facts(List<Action.Write> writes, boolean follows, SimRecords shown, long token, long treeEnds, boolean isFinished) {}
 
-    private ExploreNode(String name, Set<Mutant> mistakes) {
+    private ExploreNode(String name, boolean listens, Set<Mutant> mistakes) {
         protocol = Mutant.protocol(
                 mistakes, Lease.DEFAULT, new Identity(name, Namespace.DEFAULT, false), () -> name + ++runs);
-        protocol.claim(1, KEY, KEY, false);
+        protocol.claim(TASK, KEY, KEY, false, true);
+        if (listens) {
+            protocol.announce(name);
+            protocol.claim(TREE, KEY, KEY, false, false);
+        }
     }
 
     static Moment moment(int tick) {
@@ -80,6 +93,10 @@ final class ExploreNode {
                     writes.remove(replied.write), replied.result, moment(tick).at());
         } else if (event instanceof Failed failed) {
             protocol.failed(writes.remove(failed.write), 0, moment(tick).at());
+        } else if (event instanceof Certified certified) {
+            protocol.certified(certified.process);
+        } else if (event == Plain.WITHDRAWS_ITS_TASK) {
+            protocol.withdraw(TASK);
         } else if (event == Plain.VIEW_ENDS) {
             protocol.viewEnded(view, moment(tick).at());
             view = 0;
@@ -119,6 +136,7 @@ final class ExploreNode {
                 hold = grant.hold();
                 token = grant.token();
                 started = token;
+                isTree = grant.claim() == TREE;
                 deadBy = grant.from().at() + 2 * TICK;
             } else if (action instanceof Action.Extend extend) {
                 deadBy = extend.from().at() + 2 * TICK;
@@ -128,11 +146,11 @@ final class ExploreNode {
     }
 
     /** The states 0 and 1 are the two nodes at their start. The second one sleeps until it is woken. */
-    static NodeTable<ExploreNode, Event, Long, Facts> table(Set<Mutant> mistakes) {
+    static NodeTable<ExploreNode, Event, Long, Facts> table(boolean listens, Set<Mutant> mistakes) {
         NodeTable.Model<ExploreNode, Event, Long, Facts> model = new NodeTable.Model<>() {
             @Override
             public ExploreNode create(int first) {
-                ExploreNode node = new ExploreNode(first == 0 ? "a" : "b", mistakes);
+                ExploreNode node = new ExploreNode(first == 0 ? "a" : "b", listens, mistakes);
                 if (first == 0) {
                     node.step();
                 }
@@ -147,7 +165,7 @@ final class ExploreNode {
             @Override
             public Facts view(ExploreNode node) {
                 return new Facts(
-                        List.copyOf(node.writes), node.view != 0, node.shown, node.token, node.protocol.isFinished());
+                        List.copyOf(node.writes), node.view != 0, node.shown, node.token, node.isTree ? node.deadBy : 0, node.protocol.isFinished());
             }
 
             @Override

@@ -34,6 +34,7 @@ final class ExploreWorld implements Search.World<int[]> {
         LATE_WRITE_ARRIVES,
         RECOVERS,
         ENDS_ITS_CHILD_AND_LEAVES,
+        GETS_A_CERTIFICATE,
         // The faults.
         WRITE_IS_LATE,
         REPLY_IS_LOST,
@@ -41,11 +42,15 @@ final class ExploreWorld implements Search.World<int[]> {
         FREEZES,
         CHILD_ENDS,
         CLOSES,
+        IS_KILLED,
+        WITHDRAWS_ITS_TASK,
         DELETION,
         EDIT;
 
         static Set<Move> faults() {
-            return EnumSet.range(WRITE_IS_LATE, EDIT);
+            Set<Move> faults = EnumSet.range(WRITE_IS_LATE, EDIT);
+            faults.remove(WITHDRAWS_ITS_TASK); // matters only before a kill
+            return faults;
         }
     }
 
@@ -82,7 +87,7 @@ final class ExploreWorld implements Search.World<int[]> {
         this.plan = plan;
         this.lastFault = plan.get(plan.size() - 1).until;
         this.mistakes = mistakes;
-        this.nodes = ExploreNode.table(mistakes);
+        this.nodes = ExploreNode.table(plan.stream().anyMatch(strike -> strike.kind == Move.IS_KILLED), mistakes);
     }
 
     @Override
@@ -175,7 +180,7 @@ final class ExploreWorld implements Search.World<int[]> {
         return looks || !node.writes().isEmpty();
     }
 
-    /** A late write may arrive at any moment. Other faults end while the nodes are idle, or never. */
+    /** A late write and a certificate may arrive at any moment. Other faults end while the nodes are idle, or never. */
     private void endsOfFaults(int[] from, int n, boolean isBusy, Search.Next<int[]> next) {
         if (from[LATE + n] != 0) {
             int[] to = ending(from);
@@ -184,6 +189,13 @@ final class ExploreWorld implements Search.World<int[]> {
             if (to[RECORDS] != from[RECORDS]) {
                 offer(Move.LATE_WRITE_ARRIVES, n, 0, to, next);
             }
+        }
+        if (isIn(from, n, Move.IS_KILLED)) {
+            if (isAwake(from, 1 - n)) {
+                Event death = new ExploreNode.Certified(n == 0 ? "a" : "b");
+                offer(Move.GETS_A_CERTIFICATE, 1 - n, 0, on(from.clone(), 1 - n, death), next);
+            }
+            return;
         }
         if (isBusy || from[TROUBLE + n] == 0) {
             return;
@@ -229,7 +241,10 @@ final class ExploreWorld implements Search.World<int[]> {
         if (kind == Move.CHILD_ENDS && node.token() != 0) {
             offer(Move.CHILD_ENDS, n, 0, on(struck(from), n, Plain.CHILD_ENDS), next);
         }
-        if (kind == Move.IS_CUT_OFF || kind == Move.FREEZES || kind == Move.CLOSES) {
+        if (kind == Move.WITHDRAWS_ITS_TASK) {
+            offer(kind, n, 0, on(struck(from), n, Plain.WITHDRAWS_ITS_TASK), next);
+        }
+        if (kind == Move.IS_CUT_OFF || kind == Move.FREEZES || kind == Move.CLOSES || kind == Move.IS_KILLED) {
             int[] to = struck(from);
             to[TROUBLE + n] = kind.ordinal();
             to[OLD_VIEW + n] = kind == Move.FREEZES ? from[RECORDS] : 0;
@@ -316,7 +331,9 @@ final class ExploreWorld implements Search.World<int[]> {
     private int copies(int[] state) {
         int copies = 0;
         for (int n = 0; n < 2; n++) {
-            copies += isAwake(state, n) && facts(state, n).token() != 0 ? 1 : 0;
+            boolean outlives = isIn(state, n, Move.IS_KILLED)
+                    && ExploreNode.moment(state[TICK]).at() < facts(state, n).treeEnds();
+            copies += outlives || (isAwake(state, n) && facts(state, n).token() != 0) ? 1 : 0;
         }
         return copies;
     }
@@ -326,7 +343,7 @@ final class ExploreWorld implements Search.World<int[]> {
     }
 
     private boolean isAwake(int[] state, int n) {
-        return !isIn(state, n, Move.FREEZES) && !facts(state, n).isFinished();
+        return !isIn(state, n, Move.FREEZES) && !isIn(state, n, Move.IS_KILLED) && !facts(state, n).isFinished();
     }
 
     private static boolean isIn(int[] state, int n, Move fault) {

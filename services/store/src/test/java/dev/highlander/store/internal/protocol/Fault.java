@@ -37,7 +37,11 @@ enum Fault {
     /** The store is a {@link SimRedis}. Its primary is cut off and replaced, or restarts from an old dump. */
     FAILOVER,
     /** During a failover, the third server changes sides again and again. */
-    REPLICA_RETURNS;
+    REPLICA_RETURNS,
+    /** Most nodes listen, and get certificates of death. Each key has claims of tasks, and of trees that outlive their process. */
+    CERTIFICATES,
+    /** The tasks of nodes that listen are commands. A guard is killed alone, and replaced. */
+    KILL_GUARD;
 
     /** Returns about half of the faults. Worlds with all of them get nowhere. Leaves out what the stated conditions exclude. */
     static Set<Fault> some(Random random) {

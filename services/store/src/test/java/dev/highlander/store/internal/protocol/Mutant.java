@@ -1,11 +1,14 @@
 package dev.highlander.store.internal.protocol;
 
+import static dev.highlander.store.internal.protocol.Fault.CERTIFICATES;
 import static dev.highlander.store.internal.protocol.Fault.CUT;
 import static dev.highlander.store.internal.protocol.Fault.DELETE_KEY;
 import static dev.highlander.store.internal.protocol.Fault.DELETE_RUN;
 import static dev.highlander.store.internal.protocol.Fault.EDIT_KEY;
 import static dev.highlander.store.internal.protocol.Fault.FAILOVER;
 import static dev.highlander.store.internal.protocol.Fault.FOREIGN_ELECTOR;
+import static dev.highlander.store.internal.protocol.Fault.KILL;
+import static dev.highlander.store.internal.protocol.Fault.KILL_GUARD;
 import static dev.highlander.store.internal.protocol.Fault.LATE_WRITES;
 import static dev.highlander.store.internal.protocol.Fault.OLD_VIEWS;
 import static dev.highlander.store.internal.protocol.Fault.REPLICA_RETURNS;
@@ -19,12 +22,14 @@ import dev.highlander.spi.Moment;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * One mistake, with the seed and the faults of a world that shows it. Those without faults are left to the exploration. The first 19 are
- * those of {@code proof/spec/RecordModel.java}.
+ * One mistake, with the seed and the faults of a world that shows it. Those without faults are left to the exploration. Many are also
+ * in {@code proof/spec/RecordModel.java}.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the set is immutable
 enum Mutant {
@@ -49,6 +54,18 @@ enum Mutant {
     ABSENCE_FREES(1, DELETE_RUN),
     NEW_KEY_IS_FREE(1, DELETE_KEY),
     SHARED_NOT_RENEWED(1, FOREIGN_ELECTOR),
+    // Mistakes with certificates of death: see below, SimNode and SimRecords.
+    ANNOUNCES_EVERY_CLAIM(1, CERTIFICATES, KILL),
+    GRANT_IGNORES_ANNOUNCEMENT(13, CERTIFICATES, KILL, WITHDRAW),
+    GRANT_IGNORES_NEW_GUARD(273, CERTIFICATES, KILL, KILL_GUARD, LATE_WRITES),
+    SEAL_WITHOUT_ANNOUNCEMENT(1, CERTIFICATES, KILL, EDIT_KEY),
+    GUARD_ALONE_IS_ENOUGH(1, CERTIFICATES, KILL_GUARD),
+    NODE_ALONE_IS_ENOUGH(4, CERTIFICATES, KILL, KILL_GUARD),
+    CERTIFIED_TAKE_UNCONDITIONAL(2, CERTIFICATES, KILL),
+    CERTIFICATE_OUTLIVES_ITS_TERM(1, CERTIFICATES, KILL),
+    CERTIFICATE_ENDS_RUN(10, CERTIFICATES, KILL),
+    CERTIFICATE_FREES_UNSEALED_KEY(1, CERTIFICATES, KILL, EDIT_KEY),
+    CERTIFICATE_FREES_NEW_KEY(56, CERTIFICATES, KILL, DELETE_KEY, OLD_VIEWS),
     // Mistakes with replicas: see SimRedis.
     NO_FORGETTING(1, FAILOVER),
     NO_FORGETTING_WHEN_A_REPLICA_ATTACHES(1, FAILOVER, REPLICA_RETURNS),
@@ -80,7 +97,7 @@ enum Mutant {
         if (mistakes.isEmpty()) {
             return new RecordProtocol(new RecordRules(lease), identity, ids);
         }
-        return new RecordProtocol(rules(mistakes, lease), identity, ids, keys(mistakes)) {
+        return new RecordProtocol(rules(mistakes, lease), identity, ids, keys(mistakes), orders -> deaths(mistakes, orders)) {
             @Override
             boolean hasExpired(Run present, Moment now) {
                 return !mistakes.contains(RUN_REVIVES) && super.hasExpired(present, now);
@@ -108,7 +125,10 @@ enum Mutant {
             @Override
             String seal(String name, String birth, Content content) {
                 long written = mistakes.contains(SEAL_WITHOUT_TIME) ? 0 : content.written();
-                return super.seal(name, birth, new Content(content.holder(), 0, written, 0, content.facts()));
+                Content covered = mistakes.contains(SEAL_WITHOUT_ANNOUNCEMENT)
+                        ? SimRecords.edited(content, Reading.ANNOUNCEMENT, "")
+                        : content;
+                return super.seal(name, birth, new Content(content.holder(), 0, written, 0, covered.facts()));
             }
 
             @Override
@@ -131,7 +151,7 @@ enum Mutant {
     }
 
     private static RecordProtocol.KeyRules keys(Set<Mutant> mistakes) {
-        return (rules, identity, view, drafts, orders) -> new Keys(rules, identity, view, drafts, orders) {
+        return (rules, identity, view, drafts, orders, deaths) -> new Keys(rules, identity, view, drafts, orders, deaths) {
             @Override
             void claim(long claim, String name, String key, boolean isShared) {
                 super.claim(claim, name, key, isShared && !mistakes.contains(SHARED_NOT_RENEWED));
@@ -151,13 +171,50 @@ enum Mutant {
             boolean mayTake(Contest contest, Reading key, Moment now) {
                 return (mistakes.contains(NEW_KEY_IS_FREE) && isNew(key.item()))
                         || (mistakes.contains(ABSENCE_FREES) && key.isSealed() && view.get(key.run()) == null)
+                        || (mistakes.contains(CERTIFICATE_ENDS_RUN) && hasLostATerm(key.run()))
                         || super.mayTake(contest, key, now);
+            }
+
+            private boolean hasLostATerm(String run) {
+                return view.keysOf(run).stream().map(view::get).anyMatch(deaths::hasEnded);
             }
 
             @Override
             boolean mayRelease(Contest contest, Reading key, Run run, Moment now) {
                 return super.mayRelease(contest, key, run, now)
                         || (mistakes.contains(RELEASE_EARLY) && contest.claims.isEmpty());
+            }
+        };
+    }
+
+    private static Deaths deaths(Set<Mutant> mistakes, Orders orders) {
+        return new Deaths(orders) {
+            private final Map<String, String> lastAnnounced = new HashMap<>();
+
+            @Override
+            void claim(long claim, boolean diesWithProcess) {
+                super.claim(claim, diesWithProcess || mistakes.contains(ANNOUNCES_EVERY_CLAIM));
+            }
+
+            @Override
+            boolean isAnnouncedFor(long claim, Reading key) {
+                boolean isSameKind = super.announced(key).isEmpty() == announcement(claim).isEmpty();
+                return (mistakes.contains(GRANT_IGNORES_ANNOUNCEMENT) && !isSameKind)
+                        || (mistakes.contains(GRANT_IGNORES_NEW_GUARD) && isSameKind)
+                        || super.announced(key).equals(announcement(claim));
+            }
+
+            @Override
+            String announced(Reading key) {
+                String announced = mistakes.contains(CERTIFICATE_FREES_UNSEALED_KEY)
+                        ? key.content().fact(Reading.ANNOUNCEMENT)
+                        : super.announced(key);
+                boolean remembers = (mistakes.contains(CERTIFICATE_FREES_NEW_KEY) && isNew(key.item()))
+                        || (mistakes.contains(CERTIFICATE_OUTLIVES_ITS_TERM) && key.isSealed() && announced.isEmpty());
+                if (!remembers) {
+                    lastAnnounced.put(key.name(), announced);
+                }
+                return lastAnnounced.getOrDefault(key.name(), "");
             }
         };
     }

@@ -7,8 +7,10 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -28,6 +30,13 @@ final class SimNode {
     private final RecordProtocol protocol;
     private final Map<Long, String> claims = new HashMap<>();
     private final Map<Long, Child> children = new TreeMap<>();
+    private final Set<Long> trees = new HashSet<>();
+    /** Null unless the node listens. */
+    private final String process;
+    /** Null unless the node runs commands. */
+    private String guard;
+
+    private List<String> watched = List.of();
     private long wallOffset;
     private long slept;
     private long stepped;
@@ -80,6 +89,17 @@ final class SimNode {
         this.wallOffset = world.wallOffset();
         this.protocol = Mutant.protocol(
                 world.mistakes, lease, new Identity(name, Namespace.DEFAULT, false), () -> name + "-" + store.fresh());
+        this.process = world.has(Fault.CERTIFICATES) && world.chance(0.9) ? "process-" + store.fresh() : null;
+        if (process != null && world.has(Fault.KILL_GUARD)) {
+            startGuard();
+        } else if (process != null) {
+            protocol.announce(process);
+        }
+    }
+
+    private void startGuard() {
+        guard = "guard-" + store.fresh();
+        protocol.announce(process + " " + guard);
     }
 
     private Moment now() {
@@ -96,13 +116,28 @@ final class SimNode {
     void claimAll() {
         on(() -> {
             for (String key : isClosing ? List.<String>of() : world.keys) {
-                claims.put(++lastClaim, key);
-                protocol.claim(lastClaim, key, key, world.has(Fault.FOREIGN_ELECTOR));
+                claim(key);
+                if (process != null && world.chance(0.3)) {
+                    claim(key);
+                }
             }
         });
     }
 
+    private void claim(String key) {
+        claims.put(++lastClaim, key);
+        if (process != null && world.chance(0.3)) {
+            trees.add(lastClaim);
+        }
+        protocol.claim(lastClaim, key, key, world.has(Fault.FOREIGN_ELECTOR), !trees.contains(lastClaim));
+    }
+
     void withdrawFor(long length) {
+        if (process != null && world.chance(0.5)) { // another claim comes first at once
+            on(() -> claims.keySet().forEach(protocol::withdraw));
+            claimAll();
+            return;
+        }
         on(() -> claims.keySet().forEach(protocol::withdraw));
         stopAllWithin(L / 3);
         world.at(world.troubleFor(length), this::claimAll);
@@ -153,10 +188,49 @@ final class SimNode {
         wallOffset = offset;
     }
 
+    /** A tree works on until its deadline, and a command until its guard has killed it. The guard ends last. */
     void die() {
-        running().forEach(child -> world.judge.stops(child, child.key, world.now()));
+        boolean isGuarded = guard != null && !world.deadProcesses.contains(guard);
+        long guardEnds = isGuarded ? world.trip(Fault.KILL_GUARD, 0.5) : world.now();
+        for (Child child : running()) {
+            long end = Math.min(trueTime(child.deadBy()), trees.contains(child.grant.claim()) ? Long.MAX_VALUE : guardEnds);
+            if (end > world.now()) {
+                world.at(end, () -> world.judge.stops(child, child.key, world.now()));
+            } else {
+                world.judge.stops(child, child.key, world.now());
+            }
+        }
         children.clear();
         isGone = true;
+        if (process != null) {
+            world.dies(process);
+        }
+        if (isGuarded) {
+            world.at(guardEnds + 1, () -> world.dies(guard));
+        }
+    }
+
+    /** The node takes a while to notice. It then stops its children and starts another guard. */
+    void killGuard() {
+        if (guard != null && !world.deadProcesses.contains(guard)) {
+            world.dies(guard);
+            world.at(world.troubleFor(world.upTo(world.chance(0.5) ? SimWorld.LONGEST_DELAY : L / 5)), () -> on(() -> {
+                List.copyOf(children.values()).forEach(this::stop);
+                startGuard();
+            }));
+        }
+    }
+
+    /** A real node gets fewer certificates: only for processes that have answered it. */
+    void seekCertificates() {
+        for (String other : watched) {
+            List<String> processes = List.of(other.split(" ", -1));
+            int from = world.mistakes.contains(Mutant.GUARD_ALONE_IS_ENOUGH) ? processes.size() - 1 : 0;
+            int to = world.mistakes.contains(Mutant.NODE_ALONE_IS_ENOUGH) ? 1 : processes.size();
+            if (process != null && world.deadProcesses.containsAll(processes.subList(from, to))) {
+                world.at(world.trip(Fault.CERTIFICATES, 0.2), () -> on(() -> protocol.certified(other)));
+            }
+        }
     }
 
     // Facts for the world.
@@ -179,6 +253,14 @@ final class SimNode {
 
     boolean works(String key) {
         return world.now() >= frozenUntil && running().stream().anyMatch(child -> child.key.equals(key));
+    }
+
+    boolean listens() {
+        return process != null;
+    }
+
+    boolean runsTree() {
+        return running().stream().anyMatch(child -> trees.contains(child.grant.claim()));
     }
 
     boolean isOwnRun(String record) {
@@ -249,6 +331,9 @@ final class SimNode {
             watchAtDeadline(child);
         } else if (action instanceof Action.Lose lose && children.containsKey(lose.hold()) && world.chance(0.3)) {
             stop(children.get(lose.hold())); // sooner than it has to
+        } else if (action instanceof Action.Watch watch) {
+            watched = watch.announcements().stream().sorted().toList();
+            seekCertificates();
         } else if (action instanceof Action.Confirmed confirmed) {
             confirmedAt = trueTime(confirmed.sent().at());
         }

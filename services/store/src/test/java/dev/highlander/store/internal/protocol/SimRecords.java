@@ -56,7 +56,7 @@ record SimRecords(Map<String, Item> items) {
         return present != null && present.version().equals(old.version());
     }
 
-    private static boolean matches(Item present, Action.Replace replace, Set<Mutant> mistakes) {
+    private boolean matches(Item present, Action.Replace replace, Set<Mutant> mistakes) {
         boolean isFence = !replace.content().fact(Reading.OVER).isEmpty();
         boolean isTake = !replace.content().fact(Reading.RUN).isEmpty();
         if (present == null) {
@@ -64,7 +64,16 @@ record SimRecords(Map<String, Item> items) {
         }
         return isAt(present, replace.old())
                 || (isTake && mistakes.contains(Mutant.TAKE_UNCONDITIONAL))
+                || (isTake && mistakes.contains(Mutant.CERTIFIED_TAKE_UNCONDITIONAL) && isCertified(replace.old()))
                 || (isFence && mistakes.contains(Mutant.FENCE_UNCONDITIONAL));
+    }
+
+    /** Only a certificate lets a node take an announced key whose run is not over. */
+    private boolean isCertified(Item key) {
+        Item run = get(RecordNames.ofRun(key.content().fact(Reading.RUN)));
+        return !key.content().fact(Reading.ANNOUNCEMENT).isEmpty()
+                && run != null
+                && run.content().fact(Reading.OVER).isEmpty();
     }
 
     /** Returns a content in which somebody has changed one fact. */

@@ -26,7 +26,8 @@ final class SimRecovery {
         world.pass(2 * bound(Mishap.CRASH));
         expect(world.closed().stream().allMatch(SimNode::isGone), "a closed node has not finished");
         checkIdle();
-        strike(world.oneOf(List.of(Mishap.values())));
+        boolean kills = world.has(Fault.CERTIFICATES) && world.chance(0.5);
+        strike(kills ? Mishap.CRASH : world.oneOf(List.of(Mishap.values())));
     }
 
     /** By a clock that is 10 % slow. */
@@ -77,11 +78,18 @@ final class SimRecovery {
         List<SimNode> others =
                 world.nodes().stream().filter(node -> node != holder).toList();
         long from = world.now();
+        boolean isCertified = mishap == Mishap.CRASH
+                && holder.listens()
+                && !holder.runsTree()
+                && others.stream().anyMatch(SimNode::listens);
         switch (mishap) {
             case CLEAN_STOP -> holder.close(0);
             case CRASH -> holder.die();
             case HANG -> holder.freeze(10 * L, world.chance(0.5));
-            case PARTITION -> holder.cut(10 * L, world.chance(0.5));
+            case PARTITION -> {
+                holder.cut(10 * L, world.chance(0.5));
+                world.pass(2 * SimWorld.LONGEST_DELAY); // a view that is under way still confirms a heartbeat
+            }
             case OUTAGE, RESTART, PROMOTION -> {
                 long length = 2 * world.longestLease() + world.upTo(L);
                 world.store.goDown(length);
@@ -94,7 +102,7 @@ final class SimRecovery {
             }
         }
         from = mishap == Mishap.HANG || mishap == Mishap.PARTITION ? holder.confirmedAt() : from;
-        world.passUntil(from + bound(mishap), () -> allRun(others));
+        world.passUntil(from + (isCertified ? TRIPS : bound(mishap)), () -> allRun(others));
         expect(allRun(others), "a key does not run within the bound for " + mishap);
     }
 

@@ -166,6 +166,9 @@ class SimStore {
 
     /** No edit raises a token or a lease. A node would obey that, and the judge would not know. */
     private Content edit(Content old, boolean isRun) {
+        if (!isRun && !world.deadProcesses.isEmpty() && world.chance(0.3)) {
+            return SimRecords.edited(old, Reading.ANNOUNCEMENT, world.oneOf(List.copyOf(world.deadProcesses)));
+        }
         return switch (world.oneOf(List.of(0, 1, 2, 3, 4, 5))) {
             case 0 -> new Content("", old.since(), old.written(), old.seconds(), old.facts());
             case 1 -> new Content(old.holder(), 0, world.oneOf(List.of(0L, 1L, 2 * old.written())), 0, old.facts());

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -29,6 +30,7 @@ final class SimWorld {
     final SimJudge judge = new SimJudge();
     final List<String> keys;
     final SimStore store;
+    final Set<String> deadProcesses = new HashSet<>();
 
     private final SimClock clock = new SimClock(START);
     private final Random random;
@@ -124,6 +126,7 @@ final class SimWorld {
             }
             case FREEZE, SUSPEND -> node.freeze(length, fault == Fault.SUSPEND);
             case KILL -> replace(node).die();
+            case KILL_GUARD -> node.killGuard();
             case CLOSE -> replace(node).close(L / 3);
             case WITHDRAW -> node.withdrawFor(length / 4);
             case TEXTS -> node.say();
@@ -133,7 +136,7 @@ final class SimWorld {
             case EDIT_KEY, EDIT_RUN -> store.tamper(fault == Fault.EDIT_RUN, false);
             case RESTORE, FAILOVER -> loseWrites();
             case FOREIGN_ELECTOR -> elector.look();
-            case LATE_WRITES, OLD_VIEWS, DIFFERENT_LEASES, REPLICA_RETURNS -> {} // they last
+            case LATE_WRITES, OLD_VIEWS, DIFFERENT_LEASES, REPLICA_RETURNS, CERTIFICATES -> {} // they last
         }
     }
 
@@ -154,6 +157,12 @@ final class SimWorld {
         nodes.set(place, newNode(place));
         closed.add(node);
         return node;
+    }
+
+    void dies(String process) {
+        trace(() -> "the process " + process + " is dead");
+        deadProcesses.add(process);
+        nodes.forEach(SimNode::seekCertificates);
     }
 
     /** Wall clocks may differ by hours if no key loses its token. */
@@ -252,7 +261,7 @@ final class SimWorld {
         if (action instanceof Action.Replace replace) {
             Content content = replace.content();
             var facts = new TreeMap<>(content.facts());
-            facts.keySet().retainAll(Set.of(Reading.RUN, Reading.TOKEN, Reading.OVER, Reading.LEASE));
+            facts.keySet().retainAll(Set.of(Reading.RUN, Reading.TOKEN, Reading.OVER, Reading.LEASE, Reading.ANNOUNCEMENT));
             return "replace " + replace.name() + " at " + replace.old().version() + " by '" + content.holder() + "' "
                     + facts;
         }

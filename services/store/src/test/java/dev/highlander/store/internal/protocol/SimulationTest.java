@@ -27,6 +27,13 @@ final class SimulationTest {
         run(1, LONG ? 500 : 15, Set.of(Fault.FAILOVER, Fault.REPLICA_RETURNS));
     }
 
+    @Test
+    void a_certificate_frees_a_key_at_once_and_makes_no_second_copy() {
+        int count = LONG ? 500 : 8;
+        run(1, count, Set.of(Fault.CERTIFICATES, Fault.KILL, Fault.WITHDRAW, Fault.LATE_WRITES, Fault.EDIT_KEY));
+        run(1, count, Set.of(Fault.CERTIFICATES, Fault.KILL, Fault.KILL_GUARD, Fault.FAILOVER));
+    }
+
     /** Nodes once believed the lease in an edited run, and ended a living holder after a millisecond. */
     @Test
     void an_edit_of_a_run_shortens_no_wait() {
