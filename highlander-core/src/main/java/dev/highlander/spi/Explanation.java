@@ -129,7 +129,9 @@ public class Explanation {
     public List<Case> cases() {
         List<Case> cases = new ArrayList<>();
         cases.add(cleanStop("It is stopped", takeover(Mishap.CLEAN_STOP) + " after it has ended"));
-        cases.add(crash(takeover(Mishap.CRASH)));
+        String certified =
+                stop.listens ? "at once when that is dead (a few round trips), if it listens too; else " : "";
+        cases.add(crash(certified + takeover(Mishap.CRASH)));
         if (guarantee.lease().isEmpty()) {
             cases.add(frozenWithoutLease());
             return cases;

@@ -12,7 +12,8 @@ public final class UrlNode {
 
     public static void main(String[] args) throws InterruptedException {
         NodeArguments arguments = NodeArguments.parse(args);
-        DrillNode.run(arguments, service(arguments.url()).open(Node.named(arguments.name()), arguments.lease()));
+        String url = arguments.url() + (arguments.mode().listens() ? "&listen=auto" : "");
+        DrillNode.run(arguments, service(url).open(Node.named(arguments.name()), arguments.lease()));
     }
 
     static LockService service(String url) {

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.function.Executable;
 @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
 class StoreDrillIT {
     private static final int FAULTS = Integer.getInteger("drills.faults", 150);
+    private static final boolean CERTIFICATES = Boolean.getBoolean("drills.certificates");
 
     private static final List<Fault> OF_NODES = List.of(
             SIGTERM,
@@ -122,11 +123,26 @@ class StoreDrillIT {
                 Future<Verdict> verdict =
                         threads.submit(() -> run(setUp.toString(), setUp.start(), setUp.lease(), faults));
                 checks.add(() -> Drills.assertNeverTwo(verdict.get(), faults));
+                if (CERTIFICATES) {
+                    checks.add(() -> assertMostKillsAreCertified(verdict.get(), setUp.lease()));
+                }
             }
             assertAll(checks);
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    /** Without a certificate, no takeover comes within a lease. A kill may meet an unread challenge, and then proves nothing. */
+    private static void assertMostKillsAreCertified(Verdict verdict, Lease lease) {
+        List<Long> times = verdict.takeovers().stream()
+                .filter(takeover -> takeover.fault() == SIGKILL)
+                .map(takeover -> takeover.took().orElseThrow())
+                .toList();
+        assertThat(times)
+                .as("takeovers after a kill that did not wait")
+                .filteredOn(took -> took < lease.nanos())
+                .hasSizeGreaterThan(times.size() / 2);
     }
 
     /** Shows that the drill can fail: nodes that do not know the number of servers wait for no replica. */
@@ -148,12 +164,15 @@ class StoreDrillIT {
     /** Each fault waits until one copy runs, and so does the end of the drill. */
     private Verdict run(String title, Site site, Lease lease, List<Fault> faults) throws InterruptedException {
         Path logs = Drills.logs(title);
-        Cluster.Setup setup = new Cluster.Setup(UrlNode.class, Mode.CAREFUL_TASK, lease, logs);
+        Cluster.Setup setup =
+                new Cluster.Setup(UrlNode.class, CERTIFICATES ? Mode.LISTENING_TASK : Mode.CAREFUL_TASK, lease, logs);
         System.out.println("Faults on " + title + ": seed " + seed + ", logs in " + logs);
         try (site;
                 Cluster cluster = Cluster.start(site, setup, Listener.none())) {
             try {
-                Drill.on(cluster, seed).run(faults);
+                Drill.on(cluster, seed)
+                        .afterCalmOf(CERTIFICATES ? lease.heartbeat() : 0)
+                        .run(faults);
             } finally { // a drill that got stuck still shows whether two ran
                 String heading = title + ", lease " + lease.length().toSeconds() + " s, seed " + seed;
                 System.out.println(Report.of(heading, cluster.verdict()));

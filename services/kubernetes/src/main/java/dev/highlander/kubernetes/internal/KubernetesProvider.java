@@ -1,6 +1,7 @@
 package dev.highlander.kubernetes.internal;
 
 import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.ServiceUrl;
@@ -32,11 +33,11 @@ public final class KubernetesProvider implements LockServiceProvider {
 
     @Override
     public Set<String> settings() {
-        return Set.of(Access.NAMESPACE, Access.TOKEN_FILE, Access.CA_FILE, KubernetesService.SHARE);
+        return Set.of(Access.NAMESPACE, Access.TOKEN_FILE, Access.CA_FILE, KubernetesService.SHARE, Listen.SETTING);
     }
 
     @Override
     public LockService configure(LockSettings settings, Context context) {
-        return KubernetesService.of(settings, ServiceUrl.of(settings, this), context.environment(), account);
+        return KubernetesService.of(settings, ServiceUrl.of(settings, this), context, account);
     }
 }

@@ -6,7 +6,9 @@ import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.Explanation;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
+import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
 import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreService;
@@ -29,13 +31,13 @@ final class KubernetesService extends StoreService {
     /** The names of other electors' Leases, by the normal form of their keys. */
     private final Map<String, String> shared;
 
-    private KubernetesService(Namespace namespace, Access access, Map<String, String> shared) {
-        super(namespace);
+    private KubernetesService(Namespace namespace, Listen listen, Access access, Map<String, String> shared) {
+        super(namespace, listen, access.server());
         this.access = access;
         this.shared = shared;
     }
 
-    static LockService of(LockSettings settings, ServiceUrl url, Map<String, String> environment, Path account) {
+    static LockService of(LockSettings settings, ServiceUrl url, Context context, Path account) {
         Map<String, String> shared = new HashMap<>();
         for (String pair :
                 url.get(SHARE).map(all -> List.of(all.split(",", -1))).orElse(List.of())) {
@@ -50,7 +52,8 @@ final class KubernetesService extends StoreService {
                 throw url.invalid(SHARE, "each key and each Lease once");
             }
         }
-        return new KubernetesService(settings.namespace(), Access.of(url, environment, account), shared);
+        return new KubernetesService(
+                settings.namespace(), Listen.of(url, context), Access.of(url, context.environment(), account), shared);
     }
 
     @Override

@@ -85,7 +85,9 @@ class UrlTest {
         assertRefused("kubernetes:https://me:s3cret@127.0.0.1?kubernetes-namespace=shop", POD, "https://HOST:PORT");
         assertRefused("kubernetes:?kubernetes-namespace=Shop", POD, "lower-case");
         assertRefused(
-                "kubernetes:?namespace=shop", POD, "It has these: ca-file, kubernetes-namespace, share, token-file");
+                "kubernetes:?namespace=shop",
+                POD,
+                "It has these: ca-file, kubernetes-namespace, listen, share, token-file");
         assertRefused(PROXY + "&ca-file=" + account.resolve("ca.crt"), POD, "ca-file needs TLS");
         assertRefused(
                 PROXY.replace("127.0.0.1", "api.invalid") + "&token-file=" + account.resolve("token"),

@@ -2,6 +2,7 @@ package dev.highlander.redis.internal;
 
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.LockServices;
@@ -45,17 +46,18 @@ public final class RedisProvider implements LockServiceProvider {
                 "ca-file",
                 "master",
                 "sentinel-user",
-                "sentinel-password");
+                "sentinel-password",
+                Listen.SETTING);
     }
 
     @Override
     public LockService configure(LockSettings settings, Context context) {
-        return new RedisService(settings.namespace(), new RedisUrl(settings, null));
+        return new RedisService(settings.namespace(), new RedisUrl(settings, null), context);
     }
 
     /** Connects a node. {@code tls} replaces the JVM's own settings of TLS. */
     public static Locks open(LockSettings settings, @Nullable SSLContext tls) {
         LockServices.of(Context.PLAIN).configure(new RedisProvider(), settings); // refuses unknown settings
-        return new RedisService(settings.namespace(), new RedisUrl(settings, tls)).open(settings);
+        return new RedisService(settings.namespace(), new RedisUrl(settings, tls), Context.PLAIN).open(settings);
     }
 }

@@ -6,6 +6,8 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.Explanation;
+import dev.highlander.spi.Listen;
+import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreService;
 import java.time.Duration;
@@ -15,8 +17,8 @@ import java.util.Optional;
 final class RedisService extends StoreService {
     private final RedisUrl url;
 
-    RedisService(Namespace namespace, RedisUrl url) {
-        super(namespace);
+    RedisService(Namespace namespace, RedisUrl url, Context context) {
+        super(namespace, Listen.of(url.settings, context), url.hosts());
         this.url = url;
     }
 

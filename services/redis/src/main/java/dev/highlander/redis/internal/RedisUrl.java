@@ -51,6 +51,7 @@ final class RedisUrl {
 
     final List<String> sentinelLogin;
     final boolean hasSecret;
+    final ServiceUrl settings;
 
     RedisUrl(LockSettings settings, @Nullable SSLContext given) {
         RedisProvider provider = new RedisProvider();
@@ -64,6 +65,7 @@ final class RedisUrl {
             rest = rest.set(value.getKey(), value.getValue());
         }
         ServiceUrl url = ServiceUrl.of(rest, provider);
+        this.settings = url;
         boolean hasSentinels = scheme.endsWith("-sentinel");
         addresses = Stream.of(parts.group(3).split(",", -1))
                 .map(each -> address(each, hasSentinels ? 26379 : 6379))
@@ -91,6 +93,10 @@ final class RedisUrl {
         sentinelLogin = login(url.get("sentinel-user"), url.get("sentinel-password"));
         hasSecret = password.isPresent() || url.isInUrl("password") || url.isInUrl("sentinel-password");
         checkSentinels(hasSentinels);
+    }
+
+    String hosts() {
+        return addresses.stream().map(Address::toString).collect(Collectors.joining(","));
     }
 
     private void checkSentinels(boolean hasSentinels) {

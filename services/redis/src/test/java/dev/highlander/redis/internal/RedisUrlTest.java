@@ -87,6 +87,25 @@ class RedisUrlTest {
     }
 
     @Test
+    void a_wrong_listen_is_refused_before_any_connection() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Fixture.service("redis://cache?servers=1&listen=yes"))
+                .withMessageContainingAll("listen", "auto");
+    }
+
+    @Test
+    void the_explanation_has_both_times_after_a_kill_if_the_node_listens() {
+        Explanation explanation = Fixture.service("redis://cache?servers=1&listen=auto")
+                .explain(Fixture.LEASE, new Explanation.Stop(Duration.ZERO, false, true), Optional.empty());
+
+        assertThat(explanation.cases())
+                .filteredOn(each -> each.id().equals("crash"))
+                .singleElement()
+                .satisfies(
+                        crash -> assertThat(crash.next()).startsWith("at once").endsWith("else 10 s"));
+    }
+
+    @Test
     void two_copies_are_possible_unless_the_number_of_servers_is_stated() {
         RedisService unstated = Fixture.service("redis://cache");
         Explanation.Stop stop = new Explanation.Stop(Duration.ZERO, false, false);

@@ -8,11 +8,13 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.Visitors;
 import dev.highlander.store.internal.protocol.Identity;
 import dev.highlander.store.internal.protocol.RecordRules;
 import dev.highlander.store.internal.session.Shelf;
+import dev.highlander.store.internal.session.Site;
 import dev.highlander.store.internal.session.StoreDirectory;
 import dev.highlander.store.internal.session.StoreLocks;
 import dev.highlander.time.Time;
@@ -26,9 +28,24 @@ public abstract class StoreService implements LockService {
     private static final Duration VISITOR_LIMIT = Duration.ofSeconds(10);
 
     private final Namespace namespace;
+    private final Listen listen;
+    private final String server;
 
+    /** Creates a service without certificates of death. */
     protected StoreService(Namespace namespace) {
+        this(namespace, Listen.OFF, "");
+    }
+
+    /**
+     * Creates a service that has certificates of death if the user asks for them.
+     *
+     * @param listen the result of {@link Listen#of}; the provider's settings must include {@link Listen#SETTING}
+     * @param server a URL of the store, or its hosts with commas between them. {@code listen=auto} takes the address of the route there
+     */
+    protected StoreService(Namespace namespace, Listen listen, String server) {
         this.namespace = namespace;
+        this.listen = listen;
+        this.server = server;
     }
 
     /** Returns a store at once, without connecting. Each of its requests must end within {@code limit}. */
@@ -62,7 +79,8 @@ public abstract class StoreService implements LockService {
         Guarantee guarantee = guarantee(lease);
         Store store = store(isVisitor ? VISITOR_LIMIT : Duration.ofNanos(lease.replyLimit()));
         Identity identity = new Identity(node.name(), namespace, isVisitor);
-        return new StoreLocks(store, node, identity, guarantee, this::sharedName, time(), toString());
+        Site site = new Site(toString(), server, isVisitor ? Listen.OFF : listen);
+        return new StoreLocks(store, node, identity, guarantee, this::sharedName, time(), site);
     }
 
     @Override

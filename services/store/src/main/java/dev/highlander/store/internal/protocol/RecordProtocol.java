@@ -52,7 +52,12 @@ public class RecordProtocol {
         this(rules, identity, ids, Keys::new, Deaths::new);
     }
 
-    RecordProtocol(RecordRules rules, Identity identity, Supplier<String> ids, KeyRules keyRules, Function<Orders, Deaths> deathRules) {
+    RecordProtocol(
+            RecordRules rules,
+            Identity identity,
+            Supplier<String> ids,
+            KeyRules keyRules,
+            Function<Orders, Deaths> deathRules) {
         this.rules = rules;
         this.identity = identity;
         this.ids = ids;

@@ -49,14 +49,15 @@ public final class StoreLocks implements Locks {
             Guarantee guarantee,
             Function<Key, Optional<String>> sharedNames,
             Time time,
-            String where) {
+            Site site) {
         this.node = node;
         this.identity = identity;
         this.guarantee = guarantee;
         this.sharedNames = sharedNames;
         this.time = time;
-        this.where = where;
-        this.session = new StoreSession(store, new RecordRules(guarantee.lease().orElseThrow()), identity, time, where);
+        this.where = site.name();
+        this.session =
+                new StoreSession(store, new RecordRules(guarantee.lease().orElseThrow()), node, identity, time, site);
     }
 
     @Override

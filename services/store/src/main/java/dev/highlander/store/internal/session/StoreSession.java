@@ -7,9 +7,11 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
+import dev.highlander.lock.Node;
 import dev.highlander.spi.Claimants;
 import dev.highlander.spi.Closing;
 import dev.highlander.spi.Conditions;
+import dev.highlander.spi.Lifelines;
 import dev.highlander.spi.MessageBoard;
 import dev.highlander.spi.Moment;
 import dev.highlander.spi.Trust;
@@ -26,6 +28,7 @@ import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -53,6 +56,8 @@ final class StoreSession {
     private final Agenda work;
     private final Agenda telling;
     private final Claimants claimants;
+    private final Lifelines lifelines;
+    private final String server;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     // Used on the work thread.
@@ -70,11 +75,12 @@ final class StoreSession {
 
     private long notesRead;
 
-    StoreSession(Store store, RecordRules rules, Identity identity, Time time, String where) {
+    StoreSession(Store store, RecordRules rules, Node node, Identity identity, Time time, Site site) {
         this.store = store;
         this.rules = rules;
         this.time = time;
-        this.troubles = new Troubles(where);
+        this.troubles = new Troubles(site.name());
+        this.server = site.server();
         this.protocol = new RecordProtocol(
                 rules, identity, () -> UUID.randomUUID().toString().replace("-", ""));
         this.work = time.agenda("highlander-store " + identity.node());
@@ -91,14 +97,37 @@ final class StoreSession {
                 telling::execute,
                 () -> on(this::recallNotes),
                 failure -> on(() -> troubles.note(Kind.NOTES, failure)));
+        try {
+            this.lifelines = Lifelines.open(
+                    site.listen(), node, rules.lease(), time, conditions, messages, telling::execute, new Watcher());
+        } catch (RuntimeException e) { // the port is taken, for example
+            store.close();
+            telling.close();
+            work.close();
+            throw e;
+        }
         on(() -> {});
+    }
+
+    private final class Watcher implements Lifelines.Watcher {
+        @Override
+        public void dead(String announcement) {
+            on(() -> protocol.certified(announcement));
+        }
+
+        /** The view shows a release as soon as a nudge could. */
+        @Override
+        public void look() {}
     }
 
     // Called from any thread.
 
     Claim claim(Key key, String name, boolean isShared, Claimant claimant) {
         return claimants.claim(
-                key, claimant, claim -> handle(() -> protocol.claim(claim, name, key.toString(), isShared, claimant.diesWithProcess())));
+                key,
+                claimant,
+                claim -> handle(
+                        () -> protocol.claim(claim, name, key.toString(), isShared, lifelines.covers(claimant))));
     }
 
     /** Withdraws every claim, and waits until the node has left the store, unless a claimant calls this. */
@@ -142,6 +171,7 @@ final class StoreSession {
         if (ended) {
             return;
         }
+        protocol.announce(Objects.requireNonNullElse(lifelines.announcement(), ""));
         List<Action> actions = protocol.step(Moment.now(time));
         boolean hasTurned = wasReady != protocol.isReady();
         wasReady = protocol.isReady();
@@ -175,6 +205,10 @@ final class StoreSession {
             claimants.lost(lose.hold(), lose.why());
         } else if (action instanceof Action.Confirmed beat) {
             confirmed(beat.sent());
+        } else if (action instanceof Action.Watch watch) {
+            lifelines.watch(watch.announcements());
+        } else if (action instanceof Action.Settled) {
+            lifelines.settles();
         } else if (action instanceof Action.Told told) {
             telling.execute(() -> messages.arrived(told.text()));
         } else if (action instanceof Action.Unsealed unsealed) {
@@ -209,6 +243,7 @@ final class StoreSession {
         Store.Viewer viewer = new Store.Viewer() {
             @Override
             public void all(List<Item> items) {
+                lifelines.connected(server); // not on the work thread, because it may look up a name
                 on(() -> {
                     troubles.note(Kind.VIEW, null);
                     protocol.listed(number, items, time.nanos());
@@ -298,6 +333,7 @@ final class StoreSession {
         ended = true;
         timer.cancel();
         follower.interrupt();
+        lifelines.close();
         store.close();
         conditions.become(Condition.closed(), telling::execute);
         telling.execute(() -> {

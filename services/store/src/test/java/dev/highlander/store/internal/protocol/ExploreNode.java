@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The real protocol with one claim, and a child that starts at once and works until its deadline. Time moves in half leases. A node
- * that listens claims the key for a task, and then for a tree. */
+/**
+ * The real protocol with one key, and a child that starts at once and works until its deadline. Time moves in half leases. A node
+ * that listens claims the key for a task, and then for a tree.
+ */
 final class ExploreNode {
     static final String KEY = "key";
     static final long TICK = Lease.DEFAULT.nanos() / 2;
@@ -45,7 +47,7 @@ final class ExploreNode {
 
     record Failed(int write) implements Event {}
 
-    record Certified(String process) implements Event {}
+    record Certified(String announcement) implements Event {}
 
     enum Plain implements Event {
         WITHDRAWS_ITS_TASK,
@@ -61,7 +63,13 @@ final class ExploreNode {
      * @param token that of the running child, or zero
      * @param treeEnds when the running tree ends if the node is killed, or zero
      */
-    record Facts(List<Action.Write> writes, boolean follows, SimRecords shown, long token, long treeEnds, boolean isFinished) {}
+    record Facts(
+            List<Action.Write> writes,
+            boolean follows,
+            SimRecords shown,
+            long token,
+            long treeEnds,
+            boolean isFinished) {}
 
     private ExploreNode(String name, boolean listens, Set<Mutant> mistakes) {
         protocol = Mutant.protocol(
@@ -94,7 +102,7 @@ final class ExploreNode {
         } else if (event instanceof Failed failed) {
             protocol.failed(writes.remove(failed.write), 0, moment(tick).at());
         } else if (event instanceof Certified certified) {
-            protocol.certified(certified.process);
+            protocol.certified(certified.announcement);
         } else if (event == Plain.WITHDRAWS_ITS_TASK) {
             protocol.withdraw(TASK);
         } else if (event == Plain.VIEW_ENDS) {
@@ -165,7 +173,12 @@ final class ExploreNode {
             @Override
             public Facts view(ExploreNode node) {
                 return new Facts(
-                        List.copyOf(node.writes), node.view != 0, node.shown, node.token, node.isTree ? node.deadBy : 0, node.protocol.isFinished());
+                        List.copyOf(node.writes),
+                        node.view != 0,
+                        node.shown,
+                        node.token,
+                        node.isTree ? node.deadBy : 0,
+                        node.protocol.isFinished());
             }
 
             @Override

@@ -343,7 +343,9 @@ final class ExploreWorld implements Search.World<int[]> {
     }
 
     private boolean isAwake(int[] state, int n) {
-        return !isIn(state, n, Move.FREEZES) && !isIn(state, n, Move.IS_KILLED) && !facts(state, n).isFinished();
+        return !isIn(state, n, Move.FREEZES)
+                && !isIn(state, n, Move.IS_KILLED)
+                && !facts(state, n).isFinished();
     }
 
     private static boolean isIn(int[] state, int n, Move fault) {

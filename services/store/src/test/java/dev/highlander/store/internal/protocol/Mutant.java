@@ -97,7 +97,8 @@ enum Mutant {
         if (mistakes.isEmpty()) {
             return new RecordProtocol(new RecordRules(lease), identity, ids);
         }
-        return new RecordProtocol(rules(mistakes, lease), identity, ids, keys(mistakes), orders -> deaths(mistakes, orders)) {
+        return new RecordProtocol(
+                rules(mistakes, lease), identity, ids, keys(mistakes), orders -> deaths(mistakes, orders)) {
             @Override
             boolean hasExpired(Run present, Moment now) {
                 return !mistakes.contains(RUN_REVIVES) && super.hasExpired(present, now);
@@ -151,40 +152,41 @@ enum Mutant {
     }
 
     private static RecordProtocol.KeyRules keys(Set<Mutant> mistakes) {
-        return (rules, identity, view, drafts, orders, deaths) -> new Keys(rules, identity, view, drafts, orders, deaths) {
-            @Override
-            void claim(long claim, String name, String key, boolean isShared) {
-                super.claim(claim, name, key, isShared && !mistakes.contains(SHARED_NOT_RENEWED));
-            }
+        return (rules, identity, view, drafts, orders, deaths) ->
+                new Keys(rules, identity, view, drafts, orders, deaths) {
+                    @Override
+                    void claim(long claim, String name, String key, boolean isShared) {
+                        super.claim(claim, name, key, isShared && !mistakes.contains(SHARED_NOT_RENEWED));
+                    }
 
-            @Override
-            boolean shows(Reading key, Contest.Tenure held) {
-                return mistakes.contains(HEARTBEAT_ALONE) || super.shows(key, held);
-            }
+                    @Override
+                    boolean shows(Reading key, Contest.Tenure held) {
+                        return mistakes.contains(HEARTBEAT_ALONE) || super.shows(key, held);
+                    }
 
-            @Override
-            boolean isUnused(Contest contest, Reading key) {
-                return mistakes.contains(TOKEN_RUNS_AGAIN) || super.isUnused(contest, key);
-            }
+                    @Override
+                    boolean isUnused(Contest contest, Reading key) {
+                        return mistakes.contains(TOKEN_RUNS_AGAIN) || super.isUnused(contest, key);
+                    }
 
-            @Override
-            boolean mayTake(Contest contest, Reading key, Moment now) {
-                return (mistakes.contains(NEW_KEY_IS_FREE) && isNew(key.item()))
-                        || (mistakes.contains(ABSENCE_FREES) && key.isSealed() && view.get(key.run()) == null)
-                        || (mistakes.contains(CERTIFICATE_ENDS_RUN) && hasLostATerm(key.run()))
-                        || super.mayTake(contest, key, now);
-            }
+                    @Override
+                    boolean mayTake(Contest contest, Reading key, Moment now) {
+                        return (mistakes.contains(NEW_KEY_IS_FREE) && isNew(key.item()))
+                                || (mistakes.contains(ABSENCE_FREES) && key.isSealed() && view.get(key.run()) == null)
+                                || (mistakes.contains(CERTIFICATE_ENDS_RUN) && hasLostATerm(key.run()))
+                                || super.mayTake(contest, key, now);
+                    }
 
-            private boolean hasLostATerm(String run) {
-                return view.keysOf(run).stream().map(view::get).anyMatch(deaths::hasEnded);
-            }
+                    private boolean hasLostATerm(String run) {
+                        return view.keysOf(run).stream().map(view::get).anyMatch(deaths::hasEnded);
+                    }
 
-            @Override
-            boolean mayRelease(Contest contest, Reading key, Run run, Moment now) {
-                return super.mayRelease(contest, key, run, now)
-                        || (mistakes.contains(RELEASE_EARLY) && contest.claims.isEmpty());
-            }
-        };
+                    @Override
+                    boolean mayRelease(Contest contest, Reading key, Run run, Moment now) {
+                        return super.mayRelease(contest, key, run, now)
+                                || (mistakes.contains(RELEASE_EARLY) && contest.claims.isEmpty());
+                    }
+                };
     }
 
     private static Deaths deaths(Set<Mutant> mistakes, Orders orders) {
@@ -198,7 +200,8 @@ enum Mutant {
 
             @Override
             boolean isAnnouncedFor(long claim, Reading key) {
-                boolean isSameKind = super.announced(key).isEmpty() == announcement(claim).isEmpty();
+                boolean isSameKind =
+                        super.announced(key).isEmpty() == announcement(claim).isEmpty();
                 return (mistakes.contains(GRANT_IGNORES_ANNOUNCEMENT) && !isSameKind)
                         || (mistakes.contains(GRANT_IGNORES_NEW_GUARD) && isSameKind)
                         || super.announced(key).equals(announcement(claim));

@@ -193,7 +193,8 @@ final class SimNode {
         boolean isGuarded = guard != null && !world.deadProcesses.contains(guard);
         long guardEnds = isGuarded ? world.trip(Fault.KILL_GUARD, 0.5) : world.now();
         for (Child child : running()) {
-            long end = Math.min(trueTime(child.deadBy()), trees.contains(child.grant.claim()) ? Long.MAX_VALUE : guardEnds);
+            long end = Math.min(
+                    trueTime(child.deadBy()), trees.contains(child.grant.claim()) ? Long.MAX_VALUE : guardEnds);
             if (end > world.now()) {
                 world.at(end, () -> world.judge.stops(child, child.key, world.now()));
             } else {
@@ -214,10 +215,12 @@ final class SimNode {
     void killGuard() {
         if (guard != null && !world.deadProcesses.contains(guard)) {
             world.dies(guard);
-            world.at(world.troubleFor(world.upTo(world.chance(0.5) ? SimWorld.LONGEST_DELAY : L / 5)), () -> on(() -> {
-                List.copyOf(children.values()).forEach(this::stop);
-                startGuard();
-            }));
+            world.at(
+                    world.troubleFor(world.upTo(world.chance(0.5) ? SimWorld.LONGEST_DELAY : L / 5)),
+                    () -> on(() -> {
+                        List.copyOf(children.values()).forEach(this::stop);
+                        startGuard();
+                    }));
         }
     }
 

@@ -261,7 +261,8 @@ final class SimWorld {
         if (action instanceof Action.Replace replace) {
             Content content = replace.content();
             var facts = new TreeMap<>(content.facts());
-            facts.keySet().retainAll(Set.of(Reading.RUN, Reading.TOKEN, Reading.OVER, Reading.LEASE, Reading.ANNOUNCEMENT));
+            facts.keySet()
+                    .retainAll(Set.of(Reading.RUN, Reading.TOKEN, Reading.OVER, Reading.LEASE, Reading.ANNOUNCEMENT));
             return "replace " + replace.name() + " at " + replace.old().version() + " by '" + content.holder() + "' "
                     + facts;
         }

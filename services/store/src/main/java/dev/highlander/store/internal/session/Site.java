@@ -1,0 +1,11 @@
+package dev.highlander.store.internal.session;
+
+import dev.highlander.spi.Listen;
+
+/**
+ * Where a node finds its store, and where other nodes find the node.
+ *
+ * @param name names the store for people
+ * @param server the store's URL or hosts
+ */
+public record Site(String name, String server, Listen listen) {}
