@@ -25,6 +25,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
+import dev.highlander.spi.Listen;
 import dev.highlander.time.Time;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,7 +69,15 @@ public final class JdbcLocks implements Locks {
                 rules,
                 time,
                 connector,
-                new Identity(this, node.name(), builder.lease, namespace, builder.notReplicated, builder.schema));
+                new Identity(
+                        this,
+                        node.name(),
+                        builder.lease,
+                        namespace,
+                        builder.notReplicated,
+                        builder.listen.isOn(),
+                        builder.schema),
+                builder.listen);
     }
 
     /**
@@ -162,6 +171,11 @@ public final class JdbcLocks implements Locks {
         return time;
     }
 
+    /** The number of holders that answer this node at the moment. If one of them is killed, this node takes over at once. */
+    public int lifelines() {
+        return session.lifelines.answering();
+    }
+
     public Namespace namespace() {
         return namespace;
     }
@@ -192,6 +206,7 @@ public final class JdbcLocks implements Locks {
         private Lease lease = Lease.DEFAULT;
         private Time time = Time.system();
         private boolean notReplicated;
+        private Listen listen = Listen.OFF;
         private @Nullable String schema;
 
         private Builder() {}
@@ -273,9 +288,29 @@ public final class JdbcLocks implements Locks {
         }
 
         /**
+         * Turns certificates of death on, so that a task or service of a killed process is replaced at once. A clean stop also
+         * hands over without the wait for a poll. The nodes must reach each other directly. This is off by default, because it opens
+         * a port.
+         *
+         * @param address {@code auto} for the local address of the route to the database and a free port, {@code auto:7000} for a
+         *     fixed port, an address of this machine such as {@code 10.0.0.5:7000}, or {@code off}
+         * @throws IllegalArgumentException with the remedy, for any other text
+         */
+        public Builder listen(String address) {
+            return listen(Listen.parse(address));
+        }
+
+        /** Like {@link #listen(String)}, for a setting that a lock service provider has read. */
+        public Builder listen(Listen setting) {
+            listen = Objects.requireNonNull(setting, "listen");
+            return this;
+        }
+
+        /**
          * Opens the lock service. Returns at once, whether the database can be reached or not.
          *
          * @throws IllegalArgumentException if not exactly one of URL and data source was given
+         * @throws IllegalStateException with the remedy, if this process can't listen at a named address
          */
         public JdbcLocks connect() {
             if ((url == null) == (dataSource == null)) {

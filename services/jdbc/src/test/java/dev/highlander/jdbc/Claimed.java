@@ -12,9 +12,15 @@ import java.util.concurrent.TimeUnit;
 final class Claimed implements Claimant {
     private final CompletableFuture<Hold> startable = new CompletableFuture<>();
     private final CompletableFuture<Loss> lost = new CompletableFuture<>();
+    private final boolean diesWithProcess;
     private final Claim claim;
 
     Claimed(JdbcLocks locks, String key) {
+        this(locks, key, false);
+    }
+
+    Claimed(JdbcLocks locks, String key, boolean diesWithProcess) {
+        this.diesWithProcess = diesWithProcess;
         claim = locks.claim(Key.parse(key), this);
     }
 
@@ -39,6 +45,11 @@ final class Claimed implements Claimant {
         Hold hold = await();
         claim.withdraw();
         hold.release();
+    }
+
+    @Override
+    public boolean diesWithProcess() {
+        return diesWithProcess;
     }
 
     @Override

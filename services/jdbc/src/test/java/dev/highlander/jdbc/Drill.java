@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.LocalServer;
+import dev.highlander.jdbc.DrillNode.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -19,20 +20,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Three processes on a real server. Again and again something happens to the one whose child runs, or to the server, and
+ * Some processes on a real server. Again and again something happens to the one whose child runs, or to the server, and
  * another child has to start without an overlap.
  */
 final class Drill implements AutoCloseable {
     private static final long MILLI = 1_000_000L;
-    private static final long LEASE_MILLIS = 3_000;
+    static final long LEASE_MILLIS = 3_000;
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final LocalServer server;
     private final Path directory;
     private final Random random;
+    private final Map<Kind, String> jars;
+    private final List<NodeProcess> present = new ArrayList<>();
     /** All that were ever started, by name. */
     private final Map<String, NodeProcess> nodes = new HashMap<>();
 
@@ -41,72 +47,115 @@ final class Drill implements AutoCloseable {
     private int started;
 
     enum Fault {
-        KILL,
-        FREEZE,
-        CUT,
-        RESTART,
-        LOSS_OF_COMMITS
+        KILL(null),
+        FREEZE(null),
+        CUT(null),
+        RESTART(null),
+        LOSS_OF_COMMITS(null),
+        STOP(null),
+        KILL_TASK(Kind.TASK),
+        KILL_TREE(Kind.TREE),
+        /** Kills {@code highlander run} while its guard is frozen for a moment, so that the command lives on. */
+        KILL_RUN_ALONE(Kind.COMMAND),
+        /** Kills the guard while {@code highlander run} is frozen for a moment, so that the command lives on. */
+        KILL_GUARD_ALONE(Kind.COMMAND);
+
+        /** Holders are stopped until a node of this kind runs the child. Null for any node. */
+        final @Nullable Kind victim;
+
+        Fault(@Nullable Kind victim) {
+            this.victim = victim;
+        }
     }
 
-    private record NodeProcess(String name, Process process, Wire wire) {}
+    private record NodeProcess(String name, Kind kind, Process process, Wire wire) {}
 
     /** The first and the last moment at which the child of a term did something. */
     private record Span(String node, long first, long last) {}
 
-    Drill(LocalServer server, Path directory, long seed) {
+    /** Starts a node of each of the {@code kinds}. {@code jars} has the jar of the command for those that need one. */
+    Drill(LocalServer server, Path directory, long seed, List<Kind> kinds, Map<Kind, String> jars) {
+        this.jars = jars;
         this.server = server;
         this.directory = directory;
         this.random = new Random(seed);
-        for (int i = 0; i < 3; i++) {
-            start();
-        }
+        kinds.forEach(this::start);
     }
 
-    private void start() {
+    private void start(Kind kind) {
         String name = "n" + ++started;
         Wire wire = new Wire(server.port());
         Path log = directory.resolve(name + ".log");
-        List<String> command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                DrillNode.class.getName(),
-                server.url(wire.port()),
-                Long.toString(LEASE_MILLIS),
-                name,
-                log.toString());
+        List<String> command =
+                DrillNode.words(kind, jars.getOrDefault(kind, ""), server.url(wire.port()), LEASE_MILLIS, name, log);
         try {
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(directory.resolve(name + ".out").toFile())
                     .start();
-            nodes.put(name, new NodeProcess(name, process, wire));
+            nodes.put(name, new NodeProcess(name, kind, process, wire));
+            present.add(nodes.get(name));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Does so many faults of each kind, in any order, and returns the longest times without a child. */
-    Map<Fault, Long> run(int ofEach) throws Exception {
-        List<Fault> faults = new ArrayList<>();
-        for (int i = 0; i < ofEach; i++) {
-            faults.addAll(List.of(Fault.values()));
-        }
+    /** Does the faults in any order. Returns the times without a child in milliseconds, by the fault and the kind of its victim. */
+    SortedMap<String, List<Long>> run(List<Fault> all) throws Exception {
+        List<Fault> faults = new ArrayList<>(all);
         Collections.shuffle(faults, random);
-        Map<Fault, Long> longest = new HashMap<>();
+        SortedMap<String, List<Long>> gaps = new TreeMap<>();
         for (Fault fault : faults) {
-            long calm = awaitChildAfter(System.nanoTime());
-            TimeUnit.MILLISECONDS.sleep(random.nextInt((int) LEASE_MILLIS / 4)); // strikes at any moment of a heartbeat
-            long gap = strike(fault);
-            longest.merge(fault, gap, Math::max);
-            assertThat(overlap())
-                    .as("milliseconds of overlap after %s, calm at %s", fault, calm)
-                    .isZero();
+            awaitCalm();
+            while (fault.victim != null && running().kind != fault.victim) {
+                strike(Fault.STOP, gaps);
+                awaitCalm();
+            }
+            strike(fault, gaps);
         }
-        return longest;
+        return gaps;
+    }
+
+    /** Waits until a child runs. Nodes that listen also need time to find the holder, and the second key has to reach it. */
+    private void awaitCalm() throws Exception {
+        awaitChildAfter(System.nanoTime());
+        if (nodes.values().stream().anyMatch(node -> node.kind != Kind.PLAIN)) {
+            await("all nodes are connected")
+                    .atMost(LIMIT)
+                    .pollInSameThread()
+                    .ignoreExceptions()
+                    .until(this::areAllThere);
+            TimeUnit.MILLISECONDS.sleep(LEASE_MILLIS / 2);
+        }
+    }
+
+    private boolean areAllThere() throws Exception {
+        for (NodeProcess node : List.copyOf(present)) {
+            if (!node.process.isAlive()) { // highlander run ends when it loses its key or its guard
+                replace(node);
+            }
+            if (Administrator.number(
+                            server.url(server.port()),
+                            "select count(*) from highlander_node where name = '" + node.name + "'")
+                    == 0) {
+                return false;
+            }
+        }
+        NodeProcess holder = running();
+        String keys =
+                "select count(*) from highlander_key k join highlander_node n on n.run_id = k.holder where n.name = '"
+                        + holder.name + "'";
+        return Administrator.number(server.url(server.port()), keys) >= (holder.kind == Kind.TREE ? 2 : 1);
+    }
+
+    private void strike(Fault fault, Map<String, List<Long>> gaps) throws Exception {
+        TimeUnit.MILLISECONDS.sleep(random.nextInt((int) LEASE_MILLIS / 4)); // strikes at any moment of a heartbeat
+        long calm = awaitChildAfter(System.nanoTime());
+        String what = fault + " of " + running().kind;
+        gaps.computeIfAbsent(what, first -> new ArrayList<>()).add(strike(fault));
+        assertThat(overlap())
+                .as("milliseconds of overlap after %s, calm at %s", what, calm)
+                .isZero();
     }
 
     /** Returns for how many milliseconds nobody ran. */
@@ -114,7 +163,10 @@ final class Drill implements AutoCloseable {
         NodeProcess victim = running();
         long at = System.nanoTime();
         switch (fault) {
-            case KILL -> replace(victim);
+            case KILL, KILL_TASK, KILL_TREE -> end(victim, "KILL");
+            case STOP -> end(victim, "TERM");
+            case KILL_RUN_ALONE -> killWhileFrozen(victim.process.pid(), guardOf(victim));
+            case KILL_GUARD_ALONE -> killWhileFrozen(guardOf(victim), victim.process.pid());
             case FREEZE -> {
                 signal("STOP", victim.process.pid());
                 awaitAnother(victim);
@@ -157,6 +209,32 @@ final class Drill implements AutoCloseable {
         return longestGapSince(at);
     }
 
+    /** Starts the replacement only after the takeover, which the start of a JVM would slow down. */
+    private void end(NodeProcess victim, String signal) throws Exception {
+        signal(signal, victim.process.pid());
+        awaitAnother(victim);
+        victim.process.waitFor();
+        replace(victim);
+    }
+
+    private static long guardOf(NodeProcess node) {
+        return node.process
+                .descendants()
+                .filter(each -> each.info().commandLine().orElse("").contains("GuardMain"))
+                .findFirst()
+                .orElseThrow()
+                .pid();
+    }
+
+    private void killWhileFrozen(long killed, long frozen) throws Exception {
+        int before = terms();
+        signal("STOP", frozen);
+        signal("KILL", killed);
+        TimeUnit.MILLISECONDS.sleep(LEASE_MILLIS / 5);
+        signal("CONT", frozen);
+        await("another term begins").atMost(LIMIT).pollInSameThread().until(() -> terms() > before);
+    }
+
     private long longestGapSince(long at) {
         List<Span> all = terms.values().stream()
                 .sorted(Comparator.comparing(Span::first))
@@ -174,7 +252,8 @@ final class Drill implements AutoCloseable {
     private void replace(NodeProcess node) throws InterruptedException {
         node.process.destroyForcibly().waitFor();
         node.wire.close();
-        start();
+        present.remove(node);
+        start(node.kind);
     }
 
     /** A process of the server may have ended meanwhile. */
@@ -233,6 +312,7 @@ final class Drill implements AutoCloseable {
     }
 
     int terms() {
+        readLogs();
         return terms.size();
     }
 

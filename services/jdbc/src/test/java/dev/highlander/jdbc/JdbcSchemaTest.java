@@ -22,7 +22,7 @@ final class JdbcSchemaTest {
         for (String database : JdbcSchema.databases()) {
             assertThat(JdbcSchema.sql(database).strip().split(";", -1))
                     .as(database)
-                    .hasSize(9);
+                    .hasSize(10);
         }
         assertThat(JdbcSchema.sql("mysql", Lease.of(Duration.ofMinutes(1)))).contains("engine=InnoDB", "60000");
         assertThat(JdbcSchema.sql("SQL Server")).isEqualTo(JdbcSchema.sql("sqlserver"));

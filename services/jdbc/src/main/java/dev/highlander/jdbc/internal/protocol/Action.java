@@ -4,6 +4,7 @@ import dev.highlander.lock.Loss;
 import dev.highlander.spi.Moment;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** An order of {@link TableProtocol} to its runner. */
 public sealed interface Action {
@@ -30,6 +31,15 @@ public sealed interface Action {
 
     /** The first heartbeat of a run reached another server than the {@link Request.Look} before it. */
     record Stray() implements Action {}
+
+    /** Replaces the announced processes whose deaths this node wants to hear of. */
+    record Watch(Set<String> processes) implements Action {}
+
+    /** Tells the nodes that watch this one to read their keys now. */
+    record Nudge() implements Action {}
+
+    /** This node has waited out a silent run that held one of its keys. A certificate of death might have saved that time. */
+    record WaitedOut() implements Action {}
 
     /** Answers a question of this node. The reply is {@link Reply.None} if the database is unavailable at the moment. */
     record Answer(long question, Reply reply) implements Action {}

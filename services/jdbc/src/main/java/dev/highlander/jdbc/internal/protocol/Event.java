@@ -2,8 +2,17 @@ package dev.highlander.jdbc.internal.protocol;
 
 /** An event for {@link TableProtocol}. */
 public sealed interface Event {
-    /** A claimant wants a key. {@code name} is for people who read the table. */
-    record Claim(long claim, String key, String name) implements Event {}
+    /**
+     * A claimant wants a key.
+     *
+     * @param name the key for people who read the table
+     * @param isCovered whether the child dies with the processes that this node announces
+     */
+    record Claim(long claim, String key, String name, boolean isCovered) implements Event {
+        Claim(long claim, String key, String name) {
+            this(claim, key, name, false);
+        }
+    }
 
     record Withdraw(long claim) implements Event {}
 
@@ -22,6 +31,12 @@ public sealed interface Event {
 
     /** A listener wants all notes: now, and in each later run before this node takes a key. */
     record Recall() implements Event {}
+
+    /** All these {@linkplain Action.Watch watched} processes are certainly dead. */
+    record Certified(String processes) implements Event {}
+
+    /** A watched process may have released a key. */
+    record Nudged() implements Event {}
 
     record Replied(long request, Reply reply) implements Event {}
 

@@ -29,6 +29,12 @@ public sealed interface Reply {
         }
     }
 
+    /** Announced terms, by their keys. */
+    record Terms(Map<String, TermRow> rows) implements Reply {}
+
+    /** The announcement of one term: its child dies with {@code processes}. */
+    record TermRow(String run, long token, String processes) {}
+
     record Texts(List<TextRow> rows) implements Reply {}
 
     /** A text and its number among those of its sender. */

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import java.util.List;
 import java.util.Map;
 
 /** One request to the database. Most are one statement, and each statement commits by itself (rule 9). */
@@ -11,6 +12,9 @@ public sealed interface Request {
 
     /** A request to the table of texts. Taking keys does not depend on it. */
     sealed interface AboutTexts extends Request {}
+
+    /** A request for certificates of death. They only save time, so taking keys does not depend on it. */
+    sealed interface AboutCertificates extends Request {}
 
     /** Reads the values of {@link Server}, and checks that this user may take keys. */
     record Look() implements Request {}
@@ -49,6 +53,15 @@ public sealed interface Request {
 
     /** Releases keys, each only if it still has the token of the released term. */
     record Release(String run, Map<String, Long> keys) implements Batch {}
+
+    /** Records that the children of terms, given as tokens by their keys, die with {@code processes} (rule 11). */
+    record Announce(String run, Map<String, Long> keys, String processes) implements AboutCertificates {}
+
+    /** Reads the announcements of the present terms of keys. */
+    record ReadTerms(List<String> keys) implements AboutCertificates {}
+
+    /** Frees terms of another run whose processes are dead, each only if the key still has that holder and token (rule 12). */
+    record Free(String run, Map<String, Long> keys) implements Batch, AboutCertificates {}
 
     /** Counts the keys of a run, and checks that this user may still take keys. */
     record Count(String run) implements Request {}

@@ -114,7 +114,8 @@ final class Setbacks {
     /** Whether a request that is needed to take keys keeps failing. */
     boolean hinder() {
         return byKind.entrySet().stream()
-                .anyMatch(each ->
-                        each.getKey() != Request.AboutTexts.class && each.getValue().failures >= FAILURES_THAT_HINDER);
+                .anyMatch(each -> each.getKey() != Request.AboutTexts.class
+                        && !Request.AboutCertificates.class.isAssignableFrom(each.getKey())
+                        && each.getValue().failures >= FAILURES_THAT_HINDER);
     }
 }

@@ -39,6 +39,8 @@ public final class TableProtocol {
     private final Mailbox mailbox;
     private final Setbacks setbacks;
     private final UnusedTerms unused = new UnusedTerms();
+    private final Watchlist watchlist;
+    private final Announcer announcer;
 
     private final Map<String, Contest> contests = new HashMap<>();
     private final Map<Long, Contest> claims = new HashMap<>();
@@ -90,6 +92,8 @@ public final class TableProtocol {
     private boolean askedLast;
     /** A key was given up. One batch of texts goes before its release, because the next holder has to hear them first. */
     private boolean textsFirst;
+    /** A watched process may have released a key since the last poll was sent. */
+    private boolean isNudged;
     /** Whether a listener wants the notes. */
     private boolean recalls;
     /** No key is taken until the notes are read, because one of them may pause it. */
@@ -101,13 +105,25 @@ public final class TableProtocol {
 
     private record Flight(long number, Request request, Moment sent, long limit) {}
 
-    /** {@code newRunId} gives a random id each time. */
-    public TableProtocol(TableRules rules, Supplier<String> newRunId) {
+    TableProtocol(TableRules rules, Supplier<String> newRunId) {
+        this(rules, newRunId, null);
+    }
+
+    /**
+     * Creates a node without claims.
+     *
+     * @param newRunId gives a random id each time
+     * @param processes gives the processes that a covered child would die with, or null if there are none at the moment. It is
+     *     null itself for a node that does not listen
+     */
+    public TableProtocol(TableRules rules, Supplier<String> newRunId, @Nullable Supplier<@Nullable String> processes) {
         this.rules = rules;
         this.newRunId = newRunId;
         this.beats = new Beats(rules);
         this.mailbox = new Mailbox(newRunId);
         this.setbacks = new Setbacks(rules);
+        this.watchlist = new Watchlist(rules, setbacks, processes != null);
+        this.announcer = new Announcer(rules, processes == null ? () -> null : processes);
     }
 
     public List<Action> on(Event event, Moment at) {
@@ -128,6 +144,12 @@ public final class TableProtocol {
             awaitsNotes = true;
         } else if (event instanceof Event.Say say) {
             mailbox.send(say.text());
+        } else if (event instanceof Event.Certified certified) {
+            if (watchlist.certified(certified.processes()) && run != null) {
+                run.takesFrom = rules.takesFromAfterCertificate(run.takesFrom, now.at());
+            }
+        } else if (event instanceof Event.Nudged) {
+            isNudged = true;
         } else if (event instanceof Event.Replied replied) {
             if (flight != null && flight.number == replied.request()) {
                 replied(flight, replied.reply());
@@ -142,6 +164,7 @@ public final class TableProtocol {
             replied(flight, new Reply.None());
         }
         sendNext();
+        watchlist.newlyWatched().ifPresent(processes -> actions.add(new Action.Watch(processes)));
         return actions;
     }
 
@@ -165,7 +188,7 @@ public final class TableProtocol {
                     .add(questions.isEmpty() ? NEVER : loadAt)
                     .add(beats.nextDeadAt(now.at()));
             if (isSettled()) {
-                times.add(countAt).add(open.isEmpty() ? NEVER : readFreeAt);
+                times.add(countAt).add(open.isEmpty() ? NEVER : readFreeAt).add(watchlist.rereadAt());
                 free.keySet().forEach(key -> times.add(contest(key).leftUntil));
             } else {
                 times.add(run.takesFrom).add(run.server.incarnationMayReturn() ? NEVER : lookAt);
@@ -206,11 +229,13 @@ public final class TableProtocol {
         }
         contest.claims.add(claim.claim());
         claims.put(claim.claim(), contest);
+        announcer.claimed(claim);
         reopen(contest);
     }
 
     private void withdraw(long claim) {
         Contest contest = claims.remove(claim);
+        announcer.withdrawn(claim);
         if (contest != null) {
             contest.claims.remove(claim);
             reopen(contest);
@@ -248,6 +273,7 @@ public final class TableProtocol {
         }
         open.remove(contest.key);
         free.remove(contest.key);
+        watchlist.forget(contest.key);
         if (contest.isIdle()) {
             contests.remove(contest.key);
             unknown.remove(contest.key);
@@ -276,6 +302,7 @@ public final class TableProtocol {
     private void end(Run ended, Loss why) {
         run = null;
         over.add(ended);
+        announcer.cancel().forEach(grant -> release(grant.hold(), true));
         givenUp.clear();
         free.clear();
         setbacks.clear();
@@ -388,6 +415,10 @@ public final class TableProtocol {
         if (present.trust == null) {
             return null;
         }
+        Request announce = announcer.next(present.id);
+        if (announce != null) {
+            return announce;
+        }
         SortedMap<String, Long> released = setbacks.batch(Request.Release.class, givenUp, now.at());
         if (!released.isEmpty()) {
             return new Request.Release(present.id, released);
@@ -419,13 +450,27 @@ public final class TableProtocol {
         if (now.at() >= countAt && allows(Request.Count.class)) {
             return new Request.Count(present.id);
         }
-        Request take = awaitsNotes ? null : nextTake(present);
-        if (take != null || open.isEmpty() || now.at() < readFreeAt) {
-            return take;
+        Request towardsKey = nextTowardsKey(present);
+        if (towardsKey != null || open.isEmpty()) {
+            return towardsKey;
+        }
+        if (isNudged && allows(Request.Poll.class)) {
+            isNudged = false;
+            readFreeAt = now.at();
+            return new Request.Poll(); // it finds the texts that were sent before the release
+        }
+        if (now.at() < readFreeAt) {
+            return null;
         }
         readFreeAt = now.at() + rules.lease().nanos();
         open.forEach(key -> unknown.put(key, contest(key).name));
         return nextFind();
+    }
+
+    private @Nullable Request nextTowardsKey(Run present) {
+        Request take = awaitsNotes ? null : nextTake(present);
+        Request request = take == null ? watchlist.nextFree(now.at()) : take;
+        return request == null ? watchlist.nextRead(now.at()) : request;
     }
 
     private boolean allows(Class<? extends Request> kind) {
@@ -501,10 +546,14 @@ public final class TableProtocol {
             mailbox.forgotten(forget.sender(), forget.upTo());
         } else if (done.request instanceof Request.Fence fence && reply instanceof Reply.Rows) {
             beats.forget(fence.run());
+            if (open.stream().anyMatch(key -> fence.run().equals(contest(key).lastHolder))) {
+                actions.add(new Action.WaitedOut());
+            }
             readFreeAt = now.at();
         } else if (done.request instanceof Request.Leave leave && reply instanceof Reply.Rows) {
             over.removeIf(each -> each.id.equals(leave.run()));
             readFreeAt = now.at();
+            actions.add(new Action.Nudge());
         } else if (done.request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
             found(find, keys.tokens());
             keys.holders().forEach(this::isHeld);
@@ -512,6 +561,13 @@ public final class TableProtocol {
             took(take, keys.tokens());
         } else if (done.request instanceof Request.Release release && reply instanceof Reply.Rows) {
             released(release);
+            actions.add(new Action.Nudge());
+        } else if (done.request instanceof Request.Announce && reply instanceof Reply.Rows) {
+            announced();
+        } else if (done.request instanceof Request.ReadTerms read && reply instanceof Reply.Terms terms) {
+            watchlist.read(read.keys(), terms.rows(), now.at());
+        } else if (done.request instanceof Request.Free freed && reply instanceof Reply.Rows) {
+            freed.keys().forEach(this::isFreed);
         } else if (done.request instanceof Request.Count count && reply instanceof Reply.Rows rows) {
             countAt = now.at() + rules.lease().nanos();
             countDiffers = run != null && isPresent(count.run()) && rows.count() != run.holds + givenUp.size();
@@ -538,12 +594,13 @@ public final class TableProtocol {
     }
 
     /**
-     * Whether a failure delays only this kind of request. Everything depends on heartbeats and looks, and a question is not
-     * repeated.
+     * Whether a failure delays only this kind of request. Everything depends on heartbeats and looks. Questions and
+     * announcements are not repeated.
      */
     private static boolean isDelayedAlone(Request request) {
         return !(request instanceof Request.Beat
                 || request instanceof Request.Look
+                || request instanceof Request.Announce
                 || request instanceof Request.Question);
     }
 
@@ -569,6 +626,8 @@ public final class TableProtocol {
             answer(question, new Reply.None());
         } else if (request instanceof Request.Say) {
             mailbox.failed();
+        } else if (request instanceof Request.Announce) {
+            announced(); // without an announcement, others only wait longer
         }
         if (run == null && isUnknown) {
             List.copyOf(questions.keySet()).forEach(question -> answer(question, new Reply.None()));
@@ -665,12 +724,28 @@ public final class TableProtocol {
     }
 
     private void isFree(String key, long token) {
+        watchlist.ended(key);
         if (open.contains(key)) {
             free.put(key, token);
         }
     }
 
+    /** The key may have a later term by now. The take compares the token, and then fails. */
+    private void isFreed(String key, long token) {
+        isFree(key, token);
+        if (open.contains(key)) {
+            contest(key).leftUntil = now.at(); // another node has had its turn
+        }
+    }
+
+    private void seek(String key, @Nullable String holder) {
+        if (open.contains(key)) {
+            watchlist.seek(key, holder);
+        }
+    }
+
     private void isHeld(String key, String holder) {
+        seek(key, holder);
         Contest contest = contests.get(key);
         if (contest != null && run != null && run.hasPolled() && !isPresent(holder)) {
             contest.lastHolder = holder;
@@ -703,10 +778,18 @@ public final class TableProtocol {
             contest.held = held;
             run.holds++;
             holds.put(held.id(), held);
-            open.remove(contest.key);
-            actions.add(new Action.Grant(held.claim(), held.id(), run.id, held.token(), previous));
+            reopen(contest);
+            Action.Grant grant = new Action.Grant(held.claim(), held.id(), run.id, held.token(), previous);
+            if (!announcer.delays(contest.key, grant)) {
+                actions.add(grant);
+            }
             contest.lastHolder = run.id;
         }
+        take.keys().keySet().forEach(key -> seek(key, null)); // other nodes were quicker for the keys that stay open
+    }
+
+    private void announced() {
+        announcer.done(actions::add, hold -> release(hold, true));
     }
 
     private void released(Request.Release release) {
@@ -720,6 +803,7 @@ public final class TableProtocol {
             isFree(key, token);
             if (open.contains(key)) {
                 contest(key).leftUntil = leftUntil;
+                watchlist.seek(key, null);
             }
         });
     }

@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Moment;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules that safety rests on, numbered as in {@code proof/spec/table.md}. The remaining rules, and parts of these, are
@@ -90,6 +91,16 @@ public class TableRules {
         return true;
     }
 
+    /** Rule 11: a term starts only while the node would still announce the same processes. A guard may have been replaced. */
+    boolean isStillTrue(String announced, @Nullable String present) {
+        return announced.equals(present);
+    }
+
+    /** Rule 12: a certificate says nothing about terms that the tables have lost, so a first wait goes on. */
+    long takesFromAfterCertificate(long takesFrom, long now) {
+        return takesFrom;
+    }
+
     // Times that safety does not rest on.
 
     /** The time between two polls: a tenth of the lease, at most a second. */
@@ -101,6 +112,11 @@ public class TableRules {
     final int batch(Class<? extends Request> kind) {
         int largest = kind == Request.Find.class ? LARGEST_FIND : LARGEST_BATCH;
         return (int) Math.max(10, Math.min(largest, lease.length().toMillis() / 10));
+    }
+
+    /** The pause before a missing announcement is read again: a sixteenth of a poll, then a quarter, then a whole one. */
+    final long rereadPause(int misses) {
+        return (poll() / 16) << (2 * misses);
     }
 
     /** How long a request may take. There is time for a slow log-in unless a lease or a close depends on the reply. */

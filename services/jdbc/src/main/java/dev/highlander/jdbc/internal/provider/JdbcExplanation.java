@@ -4,6 +4,7 @@ import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.spi.Explanation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +17,18 @@ final class JdbcExplanation extends Explanation {
     @Override
     protected String server() {
         return "the database";
+    }
+
+    /** The bounds stay as they are, because a node that does not listen or does not hear the other one waits as before. */
+    @Override
+    public List<Case> cases() {
+        List<Case> cases = new ArrayList<>(super.cases());
+        if (stop().listens()) {
+            String nudged = "at once when it has ended (a few round trips), if it listens too; else ";
+            cases.replaceAll(
+                    each -> each.mishap() == Mishap.CLEAN_STOP ? cleanStop(each.what(), nudged + each.next()) : each);
+        }
+        return cases;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.internal.provider;
 
 import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.ServiceUrl;
@@ -44,7 +45,7 @@ public final class JdbcProvider implements LockServiceProvider {
 
     @Override
     public Set<String> settings() {
-        return Set.of("schema", "not-replicated", "user", "password");
+        return Set.of("schema", "not-replicated", "user", "password", Listen.SETTING);
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.spi.Explanation;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
@@ -51,6 +52,7 @@ final class JdbcService implements LockService {
     private final String url;
     private final ServiceUrl settings;
     private final boolean notReplicated;
+    private final Listen listen;
     private final Context context;
     private final UrlConnector connector;
     private final TableDirectory directory;
@@ -60,6 +62,7 @@ final class JdbcService implements LockService {
         this.url = url;
         this.settings = settings;
         this.notReplicated = settings.isOn("not-replicated");
+        this.listen = Listen.of(settings, context);
         this.context = context;
         Properties logIn = new Properties();
         settings.get("user").ifPresent(user -> logIn.setProperty("user", user));
@@ -70,9 +73,17 @@ final class JdbcService implements LockService {
 
     @Override
     public Locks open(Node node, Lease lease) {
+        return open(node, lease, listen);
+    }
+
+    private Locks open(Node node, Lease lease, Listen listening) {
         warning().ifPresent(context::warn);
-        JdbcLocks.Builder builder =
-                JdbcLocks.builder().url(url).namespace(namespace).node(node).lease(lease);
+        JdbcLocks.Builder builder = JdbcLocks.builder()
+                .url(url)
+                .namespace(namespace)
+                .node(node)
+                .lease(lease)
+                .listen(listening);
         settings.get("schema").ifPresent(builder::schema);
         settings.get("user").ifPresent(builder::user);
         settings.get("password").ifPresent(builder::password);
@@ -137,7 +148,7 @@ final class JdbcService implements LockService {
     /** Connects as a node that claims nothing, because only nodes read the table of messages. */
     @Override
     public <T> T visit(Visit<T> visit) throws InterruptedException {
-        try (Locks locks = open(Node.named(TableDirectory.VISITOR), VISIT)) {
+        try (Locks locks = open(Node.named(TableDirectory.VISITOR), VISIT, Listen.OFF)) {
             Condition first = Visitors.firstCondition(locks);
             if (!first.isReached()) {
                 Problem why =

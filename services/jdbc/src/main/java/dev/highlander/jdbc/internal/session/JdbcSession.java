@@ -23,9 +23,12 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Node;
 import dev.highlander.spi.Claimants;
 import dev.highlander.spi.Closing;
 import dev.highlander.spi.Conditions;
+import dev.highlander.spi.Lifelines;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.MessageBoard;
 import dev.highlander.spi.Moment;
 import dev.highlander.spi.NoteBoard;
@@ -64,6 +67,7 @@ public final class JdbcSession {
     public final MessageBoard messages = new MessageBoard(text -> on(new Event.Say(text)), () -> {}, ANSWER_TIME);
     public final NoteBoard notes = new NoteBoard(new Store(), () -> on(new Event.Recall()));
     public final TableJobRecords jobRecords;
+    public final Lifelines lifelines;
 
     private final TableRules rules;
     private final Time time;
@@ -111,7 +115,7 @@ public final class JdbcSession {
 
     private record Asked(Request.Question question, CompletableFuture<Reply> reply) {}
 
-    public JdbcSession(TableRules rules, Time time, Connector connector, Identity identity) {
+    public JdbcSession(TableRules rules, Time time, Connector connector, Identity identity, Listen listen) {
         this.rules = rules;
         this.longestLease = rules.lease().nanos();
         this.time = time;
@@ -124,9 +128,11 @@ public final class JdbcSession {
                 identity.name(),
                 this::awaitPlace,
                 () -> conditions.present().isReached());
-        this.protocol = new TableProtocol(rules, () -> RunId.random(identity.namespace()));
         this.work = time.agenda("highlander-jdbc " + identity.name());
         this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
+        this.lifelines = openLifelines(listen);
+        this.protocol = new TableProtocol(
+                rules, () -> RunId.random(identity.namespace()), listen.isOn() ? lifelines::announcement : null);
         this.claimants = new Claimants(
                 work::execute,
                 telling::execute,
@@ -135,10 +141,35 @@ public final class JdbcSession {
         on(new Event.Tick());
     }
 
+    private Lifelines openLifelines(Listen listen) {
+        Lifelines.Watcher watcher = new Lifelines.Watcher() {
+            @Override
+            public void dead(String announcement) {
+                on(new Event.Certified(announcement));
+            }
+
+            @Override
+            public void look() {
+                on(new Event.Nudged());
+            }
+        };
+        try {
+            Node node = Node.named(identity.name());
+            return Lifelines.open(listen, node, rules.lease(), time, conditions, messages, telling::execute, watcher);
+        } catch (RuntimeException e) {
+            work.close();
+            telling.close();
+            logIns.close();
+            jobRecords.close();
+            throw e;
+        }
+    }
+
     // Called from any thread.
 
     public Claim claim(Key key, String id, Claimant claimant) {
-        return claimants.claim(key, claimant, claim -> handle(new Event.Claim(claim, id, key.toString())));
+        boolean isCovered = lifelines.covers(claimant);
+        return claimants.claim(key, claimant, claim -> handle(new Event.Claim(claim, id, key.toString(), isCovered)));
     }
 
     public CompletableFuture<Optional<Holder>> holder(String id) {
@@ -248,7 +279,7 @@ public final class JdbcSession {
     private void carryOut(Action action) {
         if (action instanceof Action.Send send) {
             if (link == null || link.isOver()) {
-                link = new TableLink(time, logIns, connector, identity);
+                link = new TableLink(time, logIns, connector, identity, lifelines::connected);
             }
             link.send(
                     send.request(),
@@ -267,6 +298,12 @@ public final class JdbcSession {
             }
         } else if (action instanceof Action.Lose lose) {
             claimants.lost(lose.hold(), lose.why());
+        } else if (action instanceof Action.Watch watch) {
+            lifelines.watch(watch.processes());
+        } else if (action instanceof Action.Nudge) {
+            lifelines.nudge();
+        } else if (action instanceof Action.WaitedOut) {
+            lifelines.settles();
         } else if (action instanceof Action.Wait wait) {
             firstWait = Problems.firstWait(
                     Duration.ofNanos(wait.until() - time.nanos()), wait.server(), wait.rowsAreLost());
@@ -376,6 +413,7 @@ public final class JdbcSession {
     private void end() {
         ended = true;
         disconnect();
+        lifelines.close();
         logIns.close();
         jobRecords.close();
         placed.countDown();

@@ -30,6 +30,7 @@ final class TableLink {
     private final LogIns logIns;
     private final Connector connector;
     private final Identity identity;
+    private final Consumer<String> connected;
     private final CompletableFuture<Connection> connection;
     private final BlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
     private final AtomicBoolean over = new AtomicBoolean();
@@ -49,7 +50,9 @@ final class TableLink {
 
     private record Job(Request request, Consumer<Result> result) {}
 
-    TableLink(Time time, LogIns logIns, Connector connector, Identity identity) {
+    /** {@code connected} gets the URL of the connection before its first request, on the thread of this link. */
+    TableLink(Time time, LogIns logIns, Connector connector, Identity identity, Consumer<String> connected) {
+        this.connected = connected;
         this.time = time;
         this.logIns = logIns;
         this.connector = connector;
@@ -99,6 +102,7 @@ final class TableLink {
         try {
             if (tables == null) {
                 tables = new Tables(connection.get(), identity, time);
+                connected.accept(String.valueOf(connection.get().getMetaData().getURL()));
             }
             Reply reply = tables.execute(request);
             return new Done(

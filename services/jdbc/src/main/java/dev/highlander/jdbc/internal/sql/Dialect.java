@@ -273,7 +273,7 @@ public enum Dialect {
     /** Returns the statements that create the tables, each without its semicolon. {@code longestLease} is in milliseconds. */
     public final List<String> schema(long longestLease) {
         String text = textType();
-        String number = this == ORACLE ? "number(19)" : "bigint";
+        String number = numberType();
         String end = tableEnd();
         List<String> all = new ArrayList<>();
         all.add("create table highlander_node (\n"
@@ -300,12 +300,21 @@ public enum Dialect {
                 + "  primary key (sender, number_sent)\n" + end);
         all.add(textTable(NoteTable.NAME, "note_id"));
         all.add(jobTable());
+        all.add(announcementTable());
         all.add("insert into highlander_server (id, settled, longest_lease_ms) values (1, '-', " + longestLease + ")");
         return all;
     }
 
     final String jobTable() {
         return textTable(JobTable.NAME, "job_id");
+    }
+
+    final String announcementTable() {
+        return "create table " + AnnouncementTable.NAME + " (\n"
+                + "  key_id " + textType() + "(64) not null primary key,\n"
+                + "  holder " + textType() + "(36) not null,\n"
+                + "  token " + numberType() + " not null,\n"
+                + "  processes " + textType() + "(1000) not null\n" + tableEnd();
     }
 
     private String textTable(String name, String id) {
@@ -318,6 +327,10 @@ public enum Dialect {
 
     private String textType() {
         return this == ORACLE ? "varchar2" : "varchar";
+    }
+
+    private String numberType() {
+        return this == ORACLE ? "number(19)" : "bigint";
     }
 
     private String tableEnd() {

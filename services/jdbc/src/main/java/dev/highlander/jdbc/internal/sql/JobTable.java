@@ -100,24 +100,14 @@ public final class JobTable {
                     throw new RefusedException(Problems.jobsLocked(e), e);
                 }
                 if (meaning == Errors.Meaning.REFUSED) {
-                    throw new RefusedException(Problems.jobsDenied(statements.user(), e, remedy(e, privileges)), e);
+                    String remedy = statements.remedy(
+                            e, privileges, NAME, statements.dialect().jobTable());
+                    throw new RefusedException(Problems.jobsDenied(statements.user(), e, remedy), e);
                 }
                 if (meaning != Errors.Meaning.UNDONE || attempt == ATTEMPTS) {
                     throw e;
                 }
             }
         }
-    }
-
-    private String remedy(SQLException e, String privileges) throws SQLException {
-        String grant = statements.grant(privileges, NAME);
-        if (!Errors.isMissingTable(e) && !Errors.mayBeMissingTable(e)) {
-            return grant;
-        }
-        String create = statements.dialect().jobTable().replaceAll("\\s+", " ");
-        if (Errors.mayBeMissingTable(e) && statements.dialect() != Dialect.ORACLE) {
-            create = create.replace("create table", "create table if not exists");
-        }
-        return statements.qualified(create) + "; " + grant;
     }
 }

@@ -196,6 +196,22 @@ public final class Problems {
                 "Execute \"" + sql + "\".");
     }
 
+    static Problem announcementsDenied(String user, SQLException e, String sql) {
+        return new Problem(
+                "NO_CERTIFICATES",
+                "This node runs without certificates of death, because the table highlander_announcement is missing or the user "
+                        + user + " may not use it: " + text(e) + ".",
+                "Execute \"" + sql + "\".");
+    }
+
+    static Problem announcementsLocked(SQLException e) {
+        return new Problem(
+                "NO_CERTIFICATES",
+                "This node runs without certificates of death, because another transaction locks the table"
+                        + " highlander_announcement: " + text(e) + ".",
+                "Commit or end that transaction.");
+    }
+
     static Problem jobsHidden(String user, String createPolicy) {
         return new Problem(
                 "JOBS_DENIED",

@@ -186,6 +186,19 @@ public final class Statements {
         return qualified("grant " + privileges + " on " + table) + " to " + user();
     }
 
+    /** Returns the statements that end the refusal {@code e}: a grant, after {@code createTable} if the table may be missing. */
+    String remedy(SQLException e, String privileges, String table, String createTable) throws SQLException {
+        String grant = grant(privileges, table);
+        if (!Errors.isMissingTable(e) && !Errors.mayBeMissingTable(e)) {
+            return grant;
+        }
+        String create = createTable.replaceAll("\\s+", " ");
+        if (Errors.mayBeMissingTable(e) && dialect != Dialect.ORACLE) {
+            create = create.replace("create table", "create table if not exists");
+        }
+        return qualified(create) + "; " + grant;
+    }
+
     /** Returns the number of changed rows. */
     long update(Sql sql) throws SQLException {
         return execute(sql, Statement::getUpdateCount);

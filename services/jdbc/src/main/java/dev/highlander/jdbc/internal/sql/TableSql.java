@@ -134,11 +134,45 @@ public final class TableSql {
                         List.of(take.run(), take.lowestBeat(), take.incarnation()));
     }
 
-    /** Rule 5. */
-    static Sql release(Request.Release release) {
+    /** Rules 5 and 12: ends terms of a run, which are given as tokens by their keys. */
+    static Sql release(String run, Map<String, Long> keys) {
         return Sql.of("update highlander_key set holder = '-'")
-                .then(withTokens(release.keys(), Long::longValue))
-                .then(" and holder = ?", List.of(release.run()));
+                .then(withTokens(keys, Long::longValue))
+                .then(" and holder = ?", List.of(run));
+    }
+
+    /** Rule 11, for keys that have a row. Holder, token and processes always change together. */
+    static Sql announce(Request.Announce announce) {
+        return Sql.of(
+                        "update highlander_announcement set holder = ?, processes = ?, token = ",
+                        announce.run(),
+                        announce.processes())
+                .then(byKey(announce.keys(), Long::longValue))
+                .then(Sql.of(" where "))
+                .then(among(announce.keys().keySet()));
+    }
+
+    static Sql announcedKeys(Collection<String> keys) {
+        return Sql.of("select key_id from highlander_announcement where ").then(among(keys));
+    }
+
+    /** Rule 11, for keys that have no row. */
+    Sql announceFirst(Request.Announce announce) {
+        List<Object> values = new ArrayList<>();
+        announce.keys()
+                .forEach((key, token) -> Collections.addAll(values, key, announce.run(), token, announce.processes()));
+        return new Sql(
+                "insert into highlander_announcement (key_id, holder, token, processes) "
+                        + dialect.rows("?, ?, ?, ?", announce.keys().size()),
+                values);
+    }
+
+    /** Leaves out the announcements of earlier terms. */
+    static Sql readTerms(Collection<String> keys) {
+        return Sql.of(
+                        "select key_id, holder, token, processes from highlander_announcement a where exists (select 1"
+                                + " from highlander_key k where k.key_id = a.key_id and k.holder = a.holder and k.token = a.token) and ")
+                .then(among(keys));
     }
 
     Sql say(Request.Say say, String namespace) {

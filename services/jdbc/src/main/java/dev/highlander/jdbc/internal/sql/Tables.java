@@ -33,6 +33,7 @@ public final class Tables {
     private final Admission admission;
     private final OtherAuthorities others;
     private final NoteTable notes;
+    private final AnnouncementTable announcements;
     /** The id of the namespace in the tables of messages and notes. */
     private final String namespace;
     /** Whether this user may read the tables of messages and notes, by table name. */
@@ -57,6 +58,7 @@ public final class Tables {
         this.others = new OtherAuthorities(statements, identity, time);
         this.namespace = KeyId.of(identity.namespace());
         this.notes = new NoteTable(statements, namespace);
+        this.announcements = new AnnouncementTable(statements, sql);
     }
 
     public Dialect dialect() {
@@ -75,7 +77,8 @@ public final class Tables {
                 .or(() -> readable.entrySet().stream()
                         .filter(table -> !table.getValue())
                         .findFirst()
-                        .map(table -> Problems.hintsUnreadable(table.getKey())));
+                        .map(table -> Problems.hintsUnreadable(table.getKey())))
+                .or(announcements::warning);
     }
 
     /** Returns the reply to a request: {@link Reply.Undone} if the database has rolled it back. */
@@ -88,6 +91,9 @@ public final class Tables {
             }
             if (Errors.isDuplicate(e) && request instanceof Request.Find) {
                 return new Reply.Undone(); // another node has created one of the rows, which the next attempt finds
+            }
+            if (Errors.isDuplicate(e) && request instanceof Request.Announce) {
+                return new Reply.Rows(0); // a late announcement has created one of the rows
             }
             if (Errors.isDuplicate(e) && request instanceof Request.Say) {
                 return new Reply.Rows(0); // the first attempt succeeded, and only its reply was lost
@@ -116,10 +122,19 @@ public final class Tables {
         } else if (request instanceof Request.Take take) {
             return take(take);
         } else if (request instanceof Request.Release release) {
-            return rows(TableSql.release(release));
+            return rows(TableSql.release(release.run(), release.keys()));
+        } else if (request instanceof Request.Announce announce) {
+            return new Reply.Rows(announcements.write(announce));
+        } else if (request instanceof Request.ReadTerms read) {
+            return new Reply.Terms(announcements.read(read.keys()));
+        } else if (request instanceof Request.Free free) {
+            return rows(TableSql.release(free.run(), free.keys()));
         } else if (request instanceof Request.Count count) {
             admission.checkAgain();
             retryUnreadable();
+            if (announcements.warning().isPresent()) {
+                announcements.probe();
+            }
             return statements
                     .query(Sql.of(TableSql.COUNT, count.run()), row -> new Reply.Rows(row.getLong(1)))
                     .get(0);
@@ -155,6 +170,9 @@ public final class Tables {
 
     private Server look() throws SQLException, RefusedException {
         Server server = admission.look();
+        if (place == null && identity.listens()) {
+            announcements.probe();
+        }
         place = new TablePlace(
                 dialect(), place == null ? statements.fullPrefix() : place.prefix(), server.incarnation());
         return server;

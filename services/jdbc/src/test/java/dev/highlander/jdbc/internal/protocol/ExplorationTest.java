@@ -73,7 +73,9 @@ final class ExplorationTest {
 
         assertThat(outcome.takeovers()).isPositive();
         outcome.moves()
-                .forEach((move, times) -> assertThat(times).as("%s", move).isPositive());
+                .forEach((move, times) -> assertThat(times > 0)
+                        .as("%s", move)
+                        .isEqualTo(move != Move.HEARS_OF_A_DEATH || way == Way.NODES_LISTEN));
     }
 
     /** The faults that lead to two copies if a rule is missing. */

@@ -75,6 +75,11 @@ final class ExploreImage extends Image {
                     "TableProtocol.actions",
                     "Flight.number",
                     "Beats.rules",
+                    "Watchlist.rules",
+                    "Watchlist.setbacks",
+                    "Announcer.rules",
+                    "Announcer.processes",
+                    "Grant.previous",
                     "Setbacks.rules",
                     "Run.lowestBeat",
                     "Run.unproven", // this and the next five only decide about the previous token
@@ -94,6 +99,7 @@ final class ExploreImage extends Image {
                     "TableProtocol.countAt",
                     "TableProtocol.readFreeAt",
                     "Run.takesFrom",
+                    "Watchlist.rereadAt",
                     "Flight.limit",
                     "Contest.leftUntil" -> due((Long) value);
             // The protocol plans its next event by what the machine had slept at the last one.
@@ -106,7 +112,7 @@ final class ExploreImage extends Image {
             case "Setback.retryAt" -> due((Long) value + ExploreNode.LEASE.nanos()); // it is forgotten then
             case "Setback.failures" -> write(Math.min((Integer) value, 2));
             case "TableProtocol.holds" -> any(((Map<?, ?>) value).values());
-            case "Tenure.id", "Child.hold" -> write(holds.computeIfAbsent(value, hold -> holds.size()));
+            case "Tenure.id", "Child.hold", "Grant.hold" -> write(holds.computeIfAbsent(value, hold -> holds.size()));
             case "Child.run" -> {
                 any(value);
                 due(node.deadBy((String) value));

@@ -68,6 +68,9 @@ final class ExploreMutantsTest {
                     RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST -> world(2, Move.STANDBY_FALLS_BEHIND);
             case RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK ->
                 new Config(2, Set.of(Move.STANDBY_FALLS_BEHIND, Move.RESTARTS), 2, Set.of(Way.NAMES_COME_BACK));
+            case RULE_11_ANNOUNCES_A_TREE -> new Config(1, Set.of(Move.DIES), 2, Set.of(Way.NODES_LISTEN));
+            case RULE_11_TAKES_AN_EARLIER_ANNOUNCEMENT_FOR_THE_PRESENT_TERM ->
+                new Config(2, Set.of(Move.CHILD_IS_DONE, Move.DIES), 3, Set.of(Way.NODES_LISTEN));
             default -> throw new IllegalArgumentException("Only the simulation finds " + mutant);
         };
     }

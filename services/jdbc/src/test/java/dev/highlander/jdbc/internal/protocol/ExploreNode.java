@@ -21,7 +21,9 @@ final class ExploreNode {
         TIME_PASSES,
         TIME_PASSES_WHILE_FROZEN,
         TIME_PASSES_WHILE_SUSPENDED,
+        TIME_PASSES_AFTER_THE_DEATH,
         THAWS,
+        HEARS_OF_A_DEATH,
         TICKS,
         REPLIED,
         CHILD_STARTS,
@@ -35,7 +37,7 @@ final class ExploreNode {
      * @param kind its kind
      * @param clock the wall clock in milliseconds. It only exceeds all tokens that ever ran
      * @param reply the reply that comes, or null
-     * @param run the number of a run id that nothing mentions
+     * @param run the number of a run id, or of a process, that nothing mentions
      */
     record Input(Kind kind, int clock, Reply reply, int run) {}
 
@@ -55,6 +57,7 @@ final class ExploreNode {
         final long token;
         boolean runs;
         boolean isReleased;
+        boolean isTree;
 
         Child(long hold, String run, long token) {
             this.hold = hold;
@@ -74,6 +77,11 @@ final class ExploreNode {
     private long leap;
     private long flight;
     private boolean closes;
+    private final boolean listens;
+    /** The process that a listening node announces. */
+    private String process = "";
+    /** The process that this node watches and has heard no certificate for, or null. */
+    private String watched;
 
     // Of the present event.
     private int clock;
@@ -82,13 +90,19 @@ final class ExploreNode {
     private Request request;
     private long started;
 
-    /** Its clocks run at so many percent of true time. */
-    ExploreNode(int place, int percent, TableRules rules, Mistakes mistakes) {
+    /** Its clocks run at so many percent of true time. A node that listens runs a task and a tree in turns. */
+    ExploreNode(int place, int percent, boolean listens, TableRules rules, Mistakes mistakes) {
         this.place = place;
         this.step = LEASE.nanos() / 4 * percent / 100;
         this.rules = rules;
         this.mistakes = mistakes;
-        this.protocol = new TableProtocol(rules, () -> runId(place, nextRun));
+        this.protocol = new TableProtocol(rules, () -> runId(place, nextRun), listens ? () -> process : null);
+        this.listens = listens;
+    }
+
+    /** It begins like a run id, so that the image collects it. */
+    static String processId(int place, int number) {
+        return runId(place, number) + "-process";
     }
 
     static String runId(int place, int number) {
@@ -107,7 +121,16 @@ final class ExploreNode {
         request = null;
         started = 0;
         switch (input.kind) {
-            case BEGINS -> handle(new Event.Claim(1, KEY, KEY));
+            case BEGINS -> begin(input.run);
+            case HEARS_OF_A_DEATH -> {
+                String dead = watched;
+                watched = null;
+                handle(new Event.Certified(dead));
+            }
+            case TIME_PASSES_AFTER_THE_DEATH -> {
+                at += step();
+                children.removeIf(child -> at >= deadBy(child.run));
+            }
             case TIME_PASSES -> {
                 at += step();
                 watch();
@@ -128,6 +151,19 @@ final class ExploreNode {
             }
         }
         return new Output(hungUp, request, started);
+    }
+
+    private void begin(int number) {
+        process = listens ? processId(place, number) : "";
+        for (long claim = 1; claim <= (listens ? 2 : 1); claim++) {
+            boolean isCovered = listens && (!isTree(claim) || !mistakes.announcesOnlyChildrenThatDie());
+            handle(new Event.Claim(claim, KEY, KEY, isCovered));
+        }
+    }
+
+    /** One node begins with its task, and the other one with its tree. */
+    private boolean isTree(long claim) {
+        return listens && claim == 2 - place;
     }
 
     /** Beats are only compared for being equal here, and no dump is restored. */
@@ -157,7 +193,10 @@ final class ExploreNode {
             } else if (action instanceof Action.Grant grant) {
                 Child child = new Child(grant.hold(), grant.run(), grant.token());
                 child.runs = children.removeIf(early -> early.hold < 0 && early.token == child.token);
+                child.isTree = isTree(grant.claim());
                 children.add(child);
+            } else if (action instanceof Action.Watch watch) {
+                watched = watch.processes().stream().findFirst().orElse(null);
             }
         }
     }
@@ -213,6 +252,19 @@ final class ExploreNode {
 
     boolean hasChild() {
         return children.stream().anyMatch(child -> child.runs);
+    }
+
+    /** Whether a child runs that outlives this process until its lease ends. */
+    boolean hasTree() {
+        return children.stream().anyMatch(child -> child.runs && child.isTree);
+    }
+
+    String process() {
+        return process;
+    }
+
+    String watched() {
+        return watched;
     }
 
     /** Whether a child may start. */

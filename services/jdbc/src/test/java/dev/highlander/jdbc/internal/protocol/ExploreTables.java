@@ -53,10 +53,12 @@ final class ExploreTables {
     private final Map<Statement, Done> statements = new HashMap<>();
     private final Mistakes mistakes;
     private final boolean returns;
+    private final boolean listens;
 
-    ExploreTables(Mistakes mistakes, boolean returns) {
+    ExploreTables(Mistakes mistakes, boolean returns, boolean listens) {
         this.mistakes = mistakes;
         this.returns = returns;
+        this.listens = listens;
     }
 
     /** The rows before the first node comes. */
@@ -92,7 +94,7 @@ final class ExploreTables {
         Request request = requests.get(statement.request);
         Set<String> seen = statement.begun == 0 ? Set.copyOf(tables.runs()) : runs.get(statement.begun - 1);
         Reply reply = tables.execute(request, seen, 0);
-        if (reply instanceof Reply.Keys keys) {
+        if (reply instanceof Reply.Keys keys && !listens) {
             reply = new Reply.Keys(keys.tokens()); // the holders decide about no key, and would multiply the states
         }
         State after = tables.state();
@@ -100,7 +102,7 @@ final class ExploreTables {
             Map<String, NodeRow> nodes = new HashMap<>(after.nodes());
             NodeRow row = nodes.get(beat.run());
             nodes.put(beat.run(), new NodeRow(row.run(), statement.beat, row.freed(), row.lease()));
-            after = new State(0, nodes, after.keys(), after.settled(), after.deleted());
+            after = new State(0, nodes, after.keys(), after.settled(), after.deleted(), after.terms());
         }
         return new Done(rows.of(after), replies.of(reply), judge.violation().isPresent());
     }
@@ -116,7 +118,7 @@ final class ExploreTables {
             return state;
         }
         Set<String> known = Set.copyOf(all.deleted().stream().filter(deleted).toList());
-        return rows.of(new State(0, all.nodes(), all.keys(), all.settled(), known));
+        return rows.of(new State(0, all.nodes(), all.keys(), all.settled(), known, all.terms()));
     }
 
     boolean hasRow(int state, String run) {
@@ -129,6 +131,7 @@ final class ExploreTables {
                 || request instanceof Request.Poll
                 || request instanceof Request.Find // the one key has its row from the start
                 || request instanceof Request.Count
+                || request instanceof Request.ReadTerms
                 || request instanceof Request.ReadOwn;
     }
 

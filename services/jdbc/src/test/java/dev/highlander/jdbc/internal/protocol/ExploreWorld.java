@@ -36,6 +36,7 @@ final class ExploreWorld implements Search.World<int[]> {
         BEGINS,
         IS_CONNECTED_AGAIN,
         FAILS_OVER,
+        HEARS_OF_A_DEATH,
         // Faults, and what is asked of a node.
         REQUEST_IS_LATE,
         REPLY_IS_LATE,
@@ -64,6 +65,8 @@ final class ExploreWorld implements Search.World<int[]> {
         NEW_DATABASE,
         /** Two servers take turns, so that their names come back. */
         NAMES_COME_BACK,
+        /** The nodes use certificates of death, which come at any time after a death, or never. */
+        NODES_LISTEN,
         /** If nothing is wrong for two and a half leases, some child must run. */
         SOMEBODY_MUST_RUN
     }
@@ -86,7 +89,15 @@ final class ExploreWorld implements Search.World<int[]> {
     }
 
     private record View(
-            boolean child, boolean aboutToStart, boolean due, boolean closes, boolean finished, Set<String> names) {}
+            boolean child,
+            boolean tree,
+            boolean aboutToStart,
+            boolean due,
+            boolean closes,
+            boolean finished,
+            String process,
+            String watched,
+            Set<String> names) {}
 
     /**
      * How long a way goes on while nothing of note happens: two and a half leases. That is longer than each wait of the
@@ -120,6 +131,7 @@ final class ExploreWorld implements Search.World<int[]> {
     private static final int FROZEN = 2;
     private static final int SUSPENDED = 3;
     private static final int CUT_OFF = 4;
+    private static final int ORPHANED = 5; // the process is dead, and its tree runs on
 
     private static final int SENT = 1;
     private static final int LATE = 2;
@@ -129,6 +141,7 @@ final class ExploreWorld implements Search.World<int[]> {
     private final Config config;
     private final ExploreTables tables;
     private final boolean somebodyMustRun;
+    private final boolean listens;
     private final NodeTable<ExploreNode, Input, Output, View> table;
     private final Map<Move, Long> moves = new EnumMap<>(Move.class);
     private long takeovers;
@@ -138,19 +151,21 @@ final class ExploreWorld implements Search.World<int[]> {
     ExploreWorld(Config config, Function<Lease, TableRules> rules, Mistakes mistakes) {
         this.config = config;
         this.somebodyMustRun = config.ways.contains(Way.SOMEBODY_MUST_RUN);
-        this.tables = new ExploreTables(mistakes, config.ways.contains(Way.NAMES_COME_BACK));
-        this.table = new NodeTable<>(new Nodes(config.ways.contains(Way.CLOCKS_DRIFT), rules, mistakes), COUNT);
+        this.listens = config.ways.contains(Way.NODES_LISTEN);
+        this.tables = new ExploreTables(mistakes, config.ways.contains(Way.NAMES_COME_BACK), listens);
+        this.table =
+                new NodeTable<>(new Nodes(config.ways.contains(Way.CLOCKS_DRIFT), listens, rules, mistakes), COUNT);
         for (Move move : Move.values()) {
             moves.put(move, 0L);
         }
     }
 
-    private record Nodes(boolean drift, Function<Lease, TableRules> rules, Mistakes mistakes)
+    private record Nodes(boolean drift, boolean listens, Function<Lease, TableRules> rules, Mistakes mistakes)
             implements NodeTable.Model<ExploreNode, Input, Output, View> {
         @Override
         public ExploreNode create(int first) {
             int percent = !drift ? 100 : first == 0 ? 90 : 110;
-            return new ExploreNode(first, percent, rules.apply(ExploreNode.LEASE), mistakes);
+            return new ExploreNode(first, percent, listens, rules.apply(ExploreNode.LEASE), mistakes);
         }
 
         @Override
@@ -162,10 +177,13 @@ final class ExploreWorld implements Search.World<int[]> {
         public View view(ExploreNode node) {
             return new View(
                     node.hasChild(),
+                    node.hasTree(),
                     node.isAboutToStart(),
                     node.isDue(),
                     node.closes(),
                     node.isFinished(),
+                    node.process(),
+                    node.watched(),
                     ExploreImage.namesIn(node));
         }
 
@@ -222,6 +240,14 @@ final class ExploreWorld implements Search.World<int[]> {
         return s[at(node, MODE)] == UP || s[at(node, MODE)] == CUT_OFF;
     }
 
+    private boolean lives(int node, String process) {
+        return s[at(node, MODE)] != ORPHANED && view(node).process.equals(process);
+    }
+
+    private boolean runsChild(int node) {
+        return (isAwake(node) || s[at(node, MODE)] == ORPHANED) && view(node).child;
+    }
+
     /** Whether a child runs there, or may start soon. */
     private boolean isBusy(int node) {
         return view(node).child || view(node).aboutToStart || request(node) instanceof Request.Take;
@@ -248,6 +274,7 @@ final class ExploreWorld implements Search.World<int[]> {
             switch (from[at(node, MODE)]) {
                 case DOWN -> go(Move.BEGINS, node, from, next);
                 case FROZEN, SUSPENDED -> go(Move.THAWS, node, from, next);
+                case ORPHANED -> {}
                 default -> isQuiet &= goOn(node, from, next);
             }
         }
@@ -283,6 +310,7 @@ final class ExploreWorld implements Search.World<int[]> {
                     || request instanceof Request.Look
                     || request instanceof Request.Enter
                     || request instanceof Request.Count
+                    || request instanceof Request.ReadTerms
                     || request instanceof Request.ReadOwn) {
                 return node;
             }
@@ -296,7 +324,11 @@ final class ExploreWorld implements Search.World<int[]> {
         s = from;
         View view = view(node);
         boolean isBusy = isBusy(node);
+        boolean watchesTheDead = view.watched != null && !lives(0, view.watched) && !lives(1, view.watched);
         int phase = from[at(node, PHASE)];
+        if (watchesTheDead) {
+            go(Move.HEARS_OF_A_DEATH, node, from, next);
+        }
         if (phase == SENT) {
             go(Move.EXECUTES, node, from, next);
             go(Move.REQUEST_IS_LATE, node, from, next);
@@ -371,6 +403,12 @@ final class ExploreWorld implements Search.World<int[]> {
                         case UP, CUT_OFF -> happens(node, Kind.TIME_PASSES);
                         case FROZEN -> happens(node, Kind.TIME_PASSES_WHILE_FROZEN);
                         case SUSPENDED -> happens(node, Kind.TIME_PASSES_WHILE_SUSPENDED);
+                        case ORPHANED -> {
+                            happens(node, Kind.TIME_PASSES_AFTER_THE_DEATH);
+                            if (!view(node).child) {
+                                end(node);
+                            }
+                        }
                         default -> {}
                     }
                 }
@@ -410,8 +448,14 @@ final class ExploreWorld implements Search.World<int[]> {
             }
             case DIES -> {
                 late(who);
-                end(who);
+                if (view(who).tree) {
+                    hangUp(who);
+                    s[at(who, MODE)] = ORPHANED;
+                } else {
+                    end(who);
+                }
             }
+            case HEARS_OF_A_DEATH -> happens(who, Kind.HEARS_OF_A_DEATH);
             case BEGINS -> begin(who);
             case RESTARTS -> s[SERVER]++;
             case STANDBY_FALLS_BEHIND -> s[STANDBY] = s[ROWS] + 1;
@@ -428,7 +472,11 @@ final class ExploreWorld implements Search.World<int[]> {
     private void begin(int node) {
         s[at(node, MODE)] = UP;
         s[at(node, LOCAL)] = node;
-        happens(node, Kind.BEGINS);
+        int process = 0;
+        while (listens && isMentioned(ExploreNode.processId(node, process), true)) {
+            process++;
+        }
+        happens(node, new Input(Kind.BEGINS, clock(), null, process));
     }
 
     private void end(int node) {
@@ -574,8 +622,8 @@ final class ExploreWorld implements Search.World<int[]> {
     }
 
     private void judge() {
-        boolean first = isAwake(0) && view(0).child;
-        boolean second = isAwake(1) && view(1).child;
+        boolean first = runsChild(0);
+        boolean second = runsChild(1);
         if (first && second) {
             violation = "two run"; // whatever the tokens say
         }

@@ -89,4 +89,34 @@ class Mistakes {
     boolean takeComparesTheOwnBeat() {
         return true;
     }
+
+    /** Rule 11. */
+    boolean announcesOnlyChildrenThatDie() {
+        return true;
+    }
+
+    /** Rule 11. */
+    boolean announcementNamesItsTerm() {
+        return true;
+    }
+
+    /** Rule 12. */
+    boolean needsTheCertificatesOfAllProcesses() {
+        return true;
+    }
+
+    /** Rule 12. */
+    boolean freeComparesTheHolder() {
+        return true;
+    }
+
+    /** Rule 12. */
+    boolean freeComparesTheToken() {
+        return true;
+    }
+
+    /** Rule 12. */
+    boolean certificateLeavesTheRun() {
+        return true;
+    }
 }

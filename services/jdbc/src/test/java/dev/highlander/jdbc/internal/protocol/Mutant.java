@@ -172,15 +172,70 @@ enum Mutant {
         boolean takeComparesTheOwnBeat() {
             return false;
         }
+    }),
+    RULE_11_ANNOUNCES_A_TREE(3, new Mistakes() {
+        @Override
+        boolean announcesOnlyChildrenThatDie() {
+            return false;
+        }
+    }),
+    RULE_11_TAKES_AN_EARLIER_ANNOUNCEMENT_FOR_THE_PRESENT_TERM(3, new Mistakes() {
+        @Override
+        boolean announcementNamesItsTerm() {
+            return false;
+        }
+    }),
+    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(25, lease -> new TableRules(lease) {
+        @Override
+        boolean isStillTrue(String announced, String present) {
+            return true;
+        }
+    }),
+    RULE_12_TAKES_ONE_CERTIFICATE_FOR_ALL_PROCESSES(3, new Mistakes() {
+        @Override
+        boolean needsTheCertificatesOfAllProcesses() {
+            return false;
+        }
+    }),
+    RULE_12_FREES_WITHOUT_THE_HOLDER(143, new Mistakes() {
+        @Override
+        boolean freeComparesTheHolder() {
+            return false;
+        }
+    }),
+    RULE_12_FREES_WITHOUT_THE_TOKEN(413, new Mistakes() {
+        @Override
+        boolean freeComparesTheToken() {
+            return false;
+        }
+    }),
+    RULE_12_ENDS_THE_RUN(31, new Mistakes() {
+        @Override
+        boolean certificateLeavesTheRun() {
+            return false;
+        }
+    }),
+    RULE_12_ENDS_THE_FIRST_WAIT(634, lease -> new TableRules(lease) {
+        @Override
+        long takesFromAfterCertificate(long takesFrom, long now) {
+            return takesFrom == Long.MAX_VALUE ? takesFrom : now;
+        }
     });
 
     final long seed;
     final Mistakes mistakes;
     final Function<Lease, TableRules> rules;
 
-    /** The exploration has no row locks and no dumps. */
+    /** The exploration has no row locks, dumps, guards or raised tokens. The mistakes of rule 12 need those, or more faults. */
     static Stream<Mutant> explored() {
-        return EnumSet.range(RULE_1_INSERTS_AGAIN, RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK).stream();
+        return Stream.concat(
+                EnumSet.range(RULE_1_INSERTS_AGAIN, RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK).stream(),
+                Stream.of(RULE_11_ANNOUNCES_A_TREE, RULE_11_TAKES_AN_EARLIER_ANNOUNCEMENT_FOR_THE_PRESENT_TERM));
+    }
+
+    /** Whether the mistake needs nodes that listen. */
+    boolean isAboutCertificates() {
+        return compareTo(RULE_11_ANNOUNCES_A_TREE) >= 0;
     }
 
     /** {@code seed} shows the mistake quickly, as long as the simulation stays as it is. */

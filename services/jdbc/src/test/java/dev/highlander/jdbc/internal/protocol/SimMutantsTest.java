@@ -24,7 +24,7 @@ final class SimMutantsTest {
     }
 
     private static Optional<String> violation(Mutant mutant, long seed) {
-        SimJudge judge = new SimWorld(seed, mutant.mistakes, mutant.rules).run(60);
+        SimJudge judge = new SimWorld(seed, mutant.mistakes, mutant.rules, mutant.isAboutCertificates()).run(60);
         return mutant == Mutant.RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP
                 ? judge.idle().stream().findFirst().map(key -> "nobody runs " + key)
                 : judge.violation();

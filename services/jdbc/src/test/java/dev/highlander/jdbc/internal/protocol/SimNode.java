@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One process with its own clocks: the real protocol, and children that use up all the time that they are allowed. Times
@@ -26,6 +27,23 @@ final class SimNode {
     private long timer;
     private long lastClaim;
 
+    private final Kind kind;
+    private final String process;
+    /** The number of the present guard. */
+    private int guard;
+
+    private Set<String> watched = Set.of();
+
+    /** What a node runs, and whether it listens. */
+    enum Kind {
+        DOES_NOT_LISTEN,
+        TASKS,
+        /** Claims each key twice: for a task, and for a tree with a command that outlives the process. */
+        TASKS_AND_TREES,
+        /** Runs commands, which a guard kills when the node is dead. A killed guard is replaced. */
+        COMMANDS
+    }
+
     private static final class Child {
         final long hold;
         final String key;
@@ -33,6 +51,8 @@ final class SimNode {
         final long token;
         boolean runs;
         boolean isOver;
+        boolean isTree;
+        boolean isUnguarded;
 
         Child(long hold, String key, String run, long token) {
             this.hold = hold;
@@ -42,19 +62,51 @@ final class SimNode {
         }
     }
 
-    SimNode(SimWorld world, String name, double rate, long wallOffset, TableRules rules, List<String> keys) {
+    SimNode(SimWorld world, String name, double rate, long wallOffset, TableRules rules, List<String> keys, Kind kind) {
         this.world = world;
         this.name = name;
         this.rate = rate;
         this.wallOffset = wallOffset;
         this.keys = keys;
-        this.protocol = new TableProtocol(rules, () -> name + "/" + world.nextRun());
+        this.kind = kind;
+        this.process = kind == Kind.DOES_NOT_LISTEN ? name : name + "#" + world.nextRun() + ".";
+        this.protocol = new TableProtocol(
+                rules, () -> name + "/" + world.nextRun(), kind == Kind.DOES_NOT_LISTEN ? null : this::processes);
     }
 
     void start() {
         for (String key : keys) {
-            on(new Event.Claim(++lastClaim, key, key));
+            on(new Event.Claim(++lastClaim, key, key, kind != Kind.DOES_NOT_LISTEN));
         }
+        if (kind == Kind.TASKS_AND_TREES) {
+            for (String key : keys) {
+                on(new Event.Claim(++lastClaim, key, key, !world.mistakes().announcesOnlyChildrenThatDie()));
+            }
+        }
+    }
+
+    private String processes() {
+        return kind == Kind.COMMANDS ? process + " " + process + guard : process;
+    }
+
+    Set<String> watched() {
+        return watched;
+    }
+
+    void hears(Event event) {
+        on(event);
+    }
+
+    /** Kills the guard alone. Its commands run on until the node has noticed. Returns whether there was a guard to kill. */
+    boolean killGuard() {
+        if (kind != Kind.COMMANDS || dead) {
+            return false;
+        }
+        world.processes().ends(process + guard++);
+        List<Child> unguarded = List.copyOf(children.values());
+        unguarded.forEach(child -> child.isUnguarded = true);
+        world.at(world.now() + world.startDelay(), () -> awake(() -> unguarded.forEach(this::stop)));
+        return true;
     }
 
     private Moment now() {
@@ -112,9 +164,24 @@ final class SimNode {
     void die() {
         dead = true;
         world.trace(() -> name + " dies");
-        children.values().stream()
-                .filter(child -> child.runs)
-                .forEach(child -> world.judge().stops(child, child.key, world.now()));
+        long guardEnds = kind == Kind.COMMANDS ? world.now() + world.startDelay() + 10 * world.delay() : 0;
+        for (Child child : children.values()) {
+            // A command whose guard is killed too would run for ever, with or without certificates. That is not
+            // covered.
+            long outlivesUntil = child.isTree ? Long.MAX_VALUE : child.isUnguarded ? 0 : guardEnds;
+            long ends = child.runs ? Math.min(outlivesUntil, trueTime(deadBy(child.run))) : 0;
+            if (ends > world.now()) {
+                world.at(ends, () -> world.judge().stops(child, child.key, world.now()));
+            } else if (child.runs) {
+                world.judge().stops(child, child.key, world.now());
+            }
+        }
+        if (kind != Kind.DOES_NOT_LISTEN) {
+            world.processes().ends(process);
+        }
+        if (kind == Kind.COMMANDS) {
+            world.at(guardEnds + 1, () -> world.processes().ends(process + guard));
+        }
     }
 
     private void on(Event event) {
@@ -146,11 +213,17 @@ final class SimNode {
             trust.put(trusted.run(), trusted.from());
             children.values().stream().filter(child -> child.runs).forEach(this::runs);
         } else if (action instanceof Action.Grant grant) {
-            String key = keys.get((int) grant.claim() - 1);
+            String key = keys.get((int) (grant.claim() - 1) % keys.size());
             grant.previous().ifPresent(previous -> world.judge().follows(key, grant.token(), previous));
             Child child = new Child(grant.hold(), key, grant.run(), grant.token());
+            child.isTree = grant.claim() > keys.size();
             children.put(grant.hold(), child);
             world.at(world.now() + world.startDelay(), () -> awake(() -> begin(child)));
+        } else if (action instanceof Action.Watch watch) {
+            watched = watch.processes();
+            world.processes().certify(this);
+        } else if (action instanceof Action.Nudge && kind != Kind.DOES_NOT_LISTEN) {
+            world.processes().nudge(process);
         } else if (action instanceof Action.Lose lose && world.chance(0.5)) {
             Child child = children.get(lose.hold());
             if (child != null && lose.why() != Loss.DISCONNECTED) {
@@ -167,14 +240,16 @@ final class SimNode {
 
     private void begin(Child child) {
         boolean lasts = now().at() < deadBy(child.run);
-        if (child.isOver || (!lasts && world.mistakes().startsOnlyWhileTheLeaseLasts())) {
+        if (child.isOver || child.isUnguarded || (!lasts && world.mistakes().startsOnlyWhileTheLeaseLasts())) {
             stop(child);
             return;
         }
         children.put(child.hold, child);
         child.runs = true;
         world.trace(() -> name + " starts " + child.key + " with token " + child.token);
-        world.judge().begins(child.key, child.token);
+        if (world.tokensRise()) {
+            world.judge().begins(child.key, child.token);
+        }
         runs(child);
         world.at(world.now() + world.term(), () -> awake(() -> stop(child)));
     }

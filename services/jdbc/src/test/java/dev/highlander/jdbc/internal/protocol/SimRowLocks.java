@@ -26,6 +26,8 @@ final class SimRowLocks {
             return take.keys().keySet();
         } else if (request instanceof Request.Release release) {
             return release.keys().keySet();
+        } else if (request instanceof Request.Free free) {
+            return free.keys().keySet();
         }
         String run = ExploreTables.dependsOn(request);
         return run == null ? Set.of() : Set.of(run);

@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 import dev.highlander.explore.SimJudge;
 import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
+import dev.highlander.jdbc.internal.protocol.Reply.TermRow;
 import dev.highlander.jdbc.internal.protocol.Reply.TextRow;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import java.util.ArrayDeque;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The three tables as far as their statements go, with the history that a failover needs. */
+/** The tables as far as their statements go, with the history that a failover needs. */
 final class SimTables {
     static final String NOBODY = "-";
     private static final int HISTORY = 200;
@@ -30,6 +31,9 @@ final class SimTables {
     /** A failover loses none of these, so a text may outlive the term that it is about. */
     private final List<TextRow> texts = new ArrayList<>();
 
+    private long firstToken;
+    private int certified;
+
     record KeyRow(String holder, long token) {}
 
     /** All rows since a commit, and the runs whose rows were deleted. */
@@ -38,7 +42,17 @@ final class SimTables {
             Map<String, NodeRow> nodes,
             Map<String, KeyRow> keys,
             String settled,
-            Set<String> deleted) {}
+            Set<String> deleted,
+            Map<String, TermRow> terms) {
+        State(
+                long committed,
+                Map<String, NodeRow> nodes,
+                Map<String, KeyRow> keys,
+                String settled,
+                Set<String> deleted) {
+            this(committed, nodes, keys, settled, deleted, Map.of());
+        }
+    }
 
     SimTables(Mistakes rules, boolean returns, long longestLease, SimJudge judge) {
         this.rules = rules;
@@ -51,6 +65,16 @@ final class SimTables {
     void become(State rows, int times) {
         state = rows;
         starts = times;
+    }
+
+    /** Somebody has raised the tokens above all clocks. A token that a failover has lost is then given again. */
+    void raiseTokens() {
+        firstToken = Long.MAX_VALUE / 2;
+    }
+
+    /** How many terms were freed by a certificate. */
+    int certified() {
+        return certified;
     }
 
     State state() {
@@ -120,6 +144,16 @@ final class SimTables {
                 }
             });
             return new Reply.Rows(1);
+        } else if (request instanceof Request.Announce announce) {
+            Map<String, TermRow> terms = new HashMap<>(state.terms);
+            announce.keys()
+                    .forEach((key, token) -> terms.put(key, new TermRow(announce.run(), token, announce.processes())));
+            commit(new State(now, state.nodes, state.keys, state.settled, state.deleted, terms));
+            return new Reply.Rows(1);
+        } else if (request instanceof Request.ReadTerms read) {
+            return readTerms(read);
+        } else if (request instanceof Request.Free free) {
+            return free(now, free);
         } else if (request instanceof Request.Count count) {
             return new Reply.Rows(own(count.run()).size());
         } else if (request instanceof Request.ReadOwn own) {
@@ -134,11 +168,41 @@ final class SimTables {
             return new Reply.Rows(1);
         } else if (request instanceof Request.Settle settle) {
             if (settle.incarnation().equals(incarnation())) {
-                commit(new State(now, state.nodes, state.keys, settle.incarnation(), state.deleted));
+                commit(new State(now, state.nodes, state.keys, settle.incarnation(), state.deleted, state.terms));
             }
             return new Reply.Rows(1);
         }
         return new Reply.Held(Optional.empty());
+    }
+
+    private Reply readTerms(Request.ReadTerms read) {
+        Map<String, TermRow> terms = new TreeMap<>();
+        for (String key : read.keys()) {
+            TermRow term = state.terms.get(key);
+            KeyRow row = state.keys.get(key);
+            if (term != null && row != null && !rules.announcementNamesItsTerm()) {
+                terms.put(key, new TermRow(row.holder, row.token, term.processes()));
+            } else if (term != null && new KeyRow(term.run(), term.token()).equals(row)) {
+                terms.put(key, term);
+            }
+        }
+        return new Reply.Terms(terms);
+    }
+
+    private Reply free(long now, Request.Free free) {
+        if (!rules.certificateLeavesTheRun()) {
+            return delete(now, free.run());
+        }
+        free.keys().forEach((key, token) -> {
+            KeyRow row = state.keys.get(key);
+            if (row != null
+                    && (row.holder.equals(free.run()) || !rules.freeComparesTheHolder())
+                    && (row.token == token || !rules.freeComparesTheToken())) {
+                certified += state.nodes.containsKey(row.holder) ? 1 : 0;
+                put(now, key, new KeyRow(NOBODY, row.token));
+            }
+        });
+        return new Reply.Rows(1);
     }
 
     private Reply find(long now, Request.Find find) {
@@ -146,7 +210,7 @@ final class SimTables {
         Map<String, String> holders = new TreeMap<>();
         for (String key : find.keys().keySet()) {
             if (!state.keys.containsKey(key)) {
-                put(now, key, new KeyRow(NOBODY, 0));
+                put(now, key, new KeyRow(NOBODY, firstToken));
             }
             KeyRow row = state.keys.get(key);
             if (!state.nodes.containsKey(row.holder) || !rules.takesOnlyFreeKeys()) {
@@ -197,13 +261,13 @@ final class SimTables {
     private void put(long now, NodeRow row) {
         Map<String, NodeRow> nodes = new HashMap<>(state.nodes);
         nodes.put(row.run(), row);
-        commit(new State(now, nodes, state.keys, state.settled, state.deleted));
+        commit(new State(now, nodes, state.keys, state.settled, state.deleted, state.terms));
     }
 
     private void put(long now, String key, KeyRow row) {
         Map<String, KeyRow> keys = new HashMap<>(state.keys);
         keys.put(key, row);
-        commit(new State(now, state.nodes, keys, state.settled, state.deleted));
+        commit(new State(now, state.nodes, keys, state.settled, state.deleted, state.terms));
     }
 
     private Reply delete(long now, String run) {
@@ -214,7 +278,7 @@ final class SimTables {
         nodes.remove(run);
         Set<String> deleted = new HashSet<>(state.deleted);
         deleted.add(run);
-        commit(new State(now, nodes, state.keys, state.settled, deleted));
+        commit(new State(now, nodes, state.keys, state.settled, deleted, state.terms));
         return new Reply.Rows(1);
     }
 

@@ -35,6 +35,11 @@ final class SimWorld {
     private final boolean failsOver;
     /** How much goes wrong in this run: some runs are calm, so that nodes get somewhere. */
     private final double trouble;
+    /** Whether most nodes listen. Such a world has more deaths, and children that outlive their process. */
+    private final boolean listens;
+
+    private final boolean hasRaisedTokens;
+    private final SimProcesses processes = new SimProcesses(this);
 
     private boolean calm;
     private int lastRun;
@@ -54,15 +59,20 @@ final class SimWorld {
         BOTH
     }
 
-    SimWorld(long seed, Mistakes mistakes, Function<Lease, TableRules> rules) {
+    SimWorld(long seed, Mistakes mistakes, Function<Lease, TableRules> rules, boolean listens) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.mistakes = mistakes;
         this.rules = rules;
         this.returns = chance(0.2);
         this.failsOver = returns || chance(0.5);
         this.trouble = random.nextDouble();
-        this.keys = chance(0.8) ? List.of("a") : List.of("a", "b");
+        this.listens = listens;
+        this.keys = chance(listens ? 0.5 : 0.8) ? List.of("a") : List.of("a", "b");
         this.tables = new SimTables(mistakes, returns, L, judge);
+        this.hasRaisedTokens = listens && chance(0.3);
+        if (hasRaisedTokens) {
+            tables.raiseTokens();
+        }
     }
 
     /** Lets so many leases pass, or fewer if a rule of all rules is broken. */
@@ -117,7 +127,8 @@ final class SimWorld {
     private void begin(int place) {
         double rate = chance(0.7) ? (place == 0 ? 0.9 : 1.1) : 0.9 + random.nextDouble() * 0.2;
         long wallOffset = (long) ((random.nextDouble() - 0.5) * L / 2);
-        SimNode node = new SimNode(this, "n" + place, rate, wallOffset, rules.apply(LEASE), keys);
+        SimNode.Kind kind = listens ? SimNode.Kind.values()[random.nextInt(4)] : SimNode.Kind.DOES_NOT_LISTEN;
+        SimNode node = new SimNode(this, "n" + place, rate, wallOffset, rules.apply(LEASE), keys, kind);
         nodes.set(place, node);
         at(now() + random.nextInt(2000) * MILLI, node::start);
     }
@@ -131,7 +142,9 @@ final class SimWorld {
         SimNode node = nodes.get(place);
         double which = random.nextDouble();
         long length = (long) (random.nextDouble() * 3 * L);
-        if (which < 0.25) {
+        if (listens && chance(0.4)) {
+            kill(node);
+        } else if (which < 0.25) {
             node.freeze(length, chance(0.3));
         } else if (which < 0.3) {
             node.die();
@@ -156,10 +169,42 @@ final class SimWorld {
             trace(() -> "the network is slow for " + (cutFrom - now()) / MILLI + " ms, then cut for " + length / MILLI
                     + " ms");
         } else if (failsOver && now() - lastFailover > (returns ? 2 * L : 0)) {
-            lastFailover = now();
-            long lost = chance(0.3) ? 0 : (long) (random.nextDouble() * L);
-            tables.failOver(now(), lost);
-            trace(() -> "failover to " + tables.incarnation() + ", without the last " + lost / MILLI + " ms");
+            failOver();
+        }
+    }
+
+    private void failOver() {
+        lastFailover = now();
+        long lost = chance(0.3) ? 0 : (long) (random.nextDouble() * L);
+        tables.failOver(now(), lost);
+        trace(() -> "failover to " + tables.incarnation() + ", without the last " + lost / MILLI + " ms");
+        if (listens && chance(0.7)) { // a certificate then comes during the first wait
+            SimNode node = nodes.get(random.nextInt(nodes.size()));
+            at(now() + (long) ((0.2 + 0.3 * random.nextDouble()) * L), () -> kill(node));
+        }
+    }
+
+    /** Kills a node or its guard. A failover may follow, which loses the takeover. */
+    private void kill(SimNode node) {
+        int place = nodes.indexOf(node);
+        if (calm || place < 0 || (chance(0.3) && node.killGuard())) {
+            return;
+        }
+        node.die();
+        begin(place);
+        if (failsOver && !returns && chance(0.3)) {
+            at(now() + (long) (random.nextDouble() * L / 2), () -> {
+                if (!calm) {
+                    failOver();
+                }
+            });
+        }
+    }
+
+    /** Deaths are most dangerous while a term begins, so they are frequent then. */
+    private void mayKillSoon(SimNode node) {
+        if (chance(0.4 * trouble)) {
+            at(now() + (chance(0.5) ? delay() : (long) (random.nextDouble() * L / 2)), () -> kill(node));
         }
     }
 
@@ -169,6 +214,11 @@ final class SimWorld {
 
     /** Has a request executed, now or much later, and brings its reply, if none of both is lost. */
     void send(SimNode node, Request request, Consumer<Reply> reply) {
+        if (listens && request instanceof Request.Take) {
+            mayKillSoon(node);
+        } else if (request instanceof Request.Announce && !calm && chance(0.1)) {
+            at(now(), node::killGuard);
+        }
         boolean isCut = isCut(node);
         if (isCut && chance(lossOfRequests)) {
             return;
@@ -261,6 +311,23 @@ final class SimWorld {
 
     long lease() {
         return L;
+    }
+
+    /** Raised tokens may fall after a failover, as the guarantee says. */
+    boolean tokensRise() {
+        return !hasRaisedTokens;
+    }
+
+    int certified() {
+        return tables.certified();
+    }
+
+    List<SimNode> nodes() {
+        return nodes;
+    }
+
+    SimProcesses processes() {
+        return processes;
     }
 
     SimJudge judge() {

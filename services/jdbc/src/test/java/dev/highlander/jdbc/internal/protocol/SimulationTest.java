@@ -12,21 +12,30 @@ final class SimulationTest {
 
     @Test
     void never_two_copies_and_tokens_rise() {
-        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 150));
+        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 150), false);
+    }
+
+    @Test
+    void never_two_copies_with_certificates_of_death() {
+        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 100), true);
     }
 
     @Test
     @Tag("thorough")
     void never_two_copies_and_tokens_rise_in_many_more_worlds() {
-        run(1_000_000, LONG ? 2_500 : 300);
+        run(1_000_000, LONG ? 2_500 : 300, false);
+        run(1_000_000, LONG ? 2_500 : 200, true);
     }
 
     /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */
-    private static void run(long first, int count) {
+    private static void run(long first, int count, boolean listens) {
         int terms = 0;
         int named = 0;
+        int certified = 0;
         for (long seed = first; seed < first + count; seed++) {
-            SimJudge judge = new SimWorld(seed, new Mistakes(), TableRules::new).run(60);
+            SimWorld world = new SimWorld(seed, new Mistakes(), TableRules::new, listens);
+            SimJudge judge = world.run(60);
+            certified += world.certified();
             assertThat(judge.violation()).as("seed %s", seed).isEmpty();
             assertThat(judge.idle())
                     .as("keys that nobody runs in the end, seed %s", seed)
@@ -37,5 +46,8 @@ final class SimulationTest {
         }
         assertThat(terms).as("terms in all worlds").isGreaterThan(2 * count);
         assertThat(named).as("terms that know the one before").isGreaterThan(terms / 4);
+        if (listens) {
+            assertThat(certified).as("terms that a certificate has freed").isGreaterThan(count / 2);
+        }
     }
 }

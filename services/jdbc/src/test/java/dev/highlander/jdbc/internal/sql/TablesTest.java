@@ -6,6 +6,7 @@ import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.internal.protocol.Reply;
+import dev.highlander.jdbc.internal.protocol.Reply.TermRow;
 import dev.highlander.jdbc.internal.protocol.Request;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import dev.highlander.lock.Lease;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The statements judge by the table as it is, on each database: rules 4 to 7, and 10. */
+/** The statements judge by the table as it is, on each database: rules 4 to 7, and 10 to 12. */
 public final class TablesTest {
     private static final List<MySqlServer> STARTED = new ArrayList<>();
 
@@ -49,7 +50,12 @@ public final class TablesTest {
     }
 
     public static Tables open(Connection connection) throws Exception {
-        Identity identity = new Identity(new Object(), "node ł", Lease.DEFAULT, Namespace.DEFAULT, false, null);
+        return open(connection, false);
+    }
+
+    static Tables open(Connection connection, boolean listens) throws Exception {
+        Identity identity =
+                new Identity(new Object(), "node ł", Lease.DEFAULT, Namespace.DEFAULT, false, listens, null);
         return new Tables(connection, identity, Time.system());
     }
 
@@ -118,6 +124,57 @@ public final class TablesTest {
                     .containsEntry(key, 1L);
             assertThat(tables.execute(take(dead, incarnation, key, 1, 2))).isEqualTo(new Reply.Keys(Map.of()));
             assertThat(tables.execute(take(next, incarnation, key, 1, 2))).isEqualTo(new Reply.Keys(Map.of(key, 2L)));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("urls")
+    void an_announcement_is_read_only_while_its_term_lasts(String url) throws Exception {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Tables tables = open(connection, true);
+            String incarnation = incarnation(tables);
+            String run = enter(tables);
+            String key = key(tables);
+            String other = key(tables);
+            Request read = new Request.ReadTerms(List.of(key, other));
+            tables.execute(take(run, incarnation, key, 0, 1));
+            tables.execute(new Request.Announce(run, Map.of(key, 1L), "first"));
+            assertThat(tables.execute(read)).isEqualTo(new Reply.Terms(Map.of(key, new TermRow(run, 1, "first"))));
+
+            tables.execute(new Request.Release(run, Map.of(key, 1L)));
+            assertThat(tables.execute(read)).isEqualTo(new Reply.Terms(Map.of()));
+            tables.execute(take(run, incarnation, key, 1, 2));
+            tables.execute(take(run, incarnation, other, 0, 3));
+            assertThat(tables.execute(read)).isEqualTo(new Reply.Terms(Map.of()));
+
+            assertThat(tables.execute(new Request.Announce(run, Map.of(key, 2L, other, 3L), "second")))
+                    .isEqualTo(new Reply.Rows(2));
+            assertThat(tables.execute(read))
+                    .isEqualTo(new Reply.Terms(
+                            Map.of(key, new TermRow(run, 2, "second"), other, new TermRow(run, 3, "second"))));
+            assertThat(tables.warning()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("urls")
+    void a_certificate_frees_one_term_and_leaves_the_run_its_other_keys(String url) throws Exception {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Tables tables = open(connection, true);
+            String incarnation = incarnation(tables);
+            String dead = enter(tables);
+            String next = enter(tables);
+            String task = key(tables);
+            String tree = key(tables);
+            tables.execute(take(dead, incarnation, task, 0, 7));
+            tables.execute(take(dead, incarnation, tree, 0, 7));
+
+            assertThat(tables.execute(new Request.Free(dead, Map.of(task, 6L)))).isEqualTo(new Reply.Rows(0));
+            assertThat(tables.execute(new Request.Free(next, Map.of(task, 7L)))).isEqualTo(new Reply.Rows(0));
+            assertThat(tables.execute(new Request.Free(dead, Map.of(task, 7L)))).isEqualTo(new Reply.Rows(1));
+
+            assertThat(tables.execute(take(next, incarnation, task, 7, 8))).isEqualTo(new Reply.Keys(Map.of(task, 8L)));
+            assertThat(tables.execute(take(next, incarnation, tree, 7, 8))).isEqualTo(new Reply.Keys(Map.of()));
         }
     }
 

@@ -1,0 +1,99 @@
+package dev.highlander.jdbc.internal.sql;
+
+import dev.highlander.jdbc.internal.protocol.Reply.TermRow;
+import dev.highlander.jdbc.internal.protocol.Request;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
+import dev.highlander.lock.Condition.Problem;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes and reads the announcements of terms, one row for each key. Certificates of death only save time. So a table that is
+ * missing, denied or locked causes a warning, and is left alone until the next {@link #probe}.
+ */
+final class AnnouncementTable {
+    static final String NAME = "highlander_announcement";
+
+    private final Statements statements;
+    private final TableSql sql;
+    private @Nullable Problem problem;
+
+    private interface Work<T> {
+        T run() throws SQLException;
+    }
+
+    AnnouncementTable(Statements statements, TableSql sql) {
+        this.statements = statements;
+        this.sql = sql;
+    }
+
+    Optional<Problem> warning() {
+        return Optional.ofNullable(problem);
+    }
+
+    /** Checks that this user may read and write the table. Creates a missing table if the user may. */
+    void probe() throws SQLException {
+        problem = null;
+        unlessUnusable(0L, () -> {
+            if (statements
+                    .tryToQuery(Sql.of("select count(*) from " + NAME + " where key_id = '-'"), row -> true)
+                    .isEmpty()) {
+                statements.tryToExecute(statements.dialect().announcementTable());
+            }
+            statements.update(Sql.of("insert into " + NAME + " (key_id, holder, token, processes)"
+                    + " select key_id, holder, token, processes from " + NAME + " where 1 = 0"));
+            return statements.update(Sql.of("update " + NAME + " set token = 0 where key_id = '-'"));
+        });
+    }
+
+    /** Returns the number of rows that were written. */
+    long write(Request.Announce announce) throws SQLException {
+        return unlessUnusable(0L, () -> {
+            long updated = statements.update(TableSql.announce(announce));
+            if (updated == announce.keys().size()) {
+                return updated;
+            }
+            Map<String, Long> missing = new TreeMap<>(announce.keys());
+            statements
+                    .query(TableSql.announcedKeys(missing.keySet()), row -> row.getString(1))
+                    .forEach(missing::remove);
+            return missing.isEmpty()
+                    ? updated
+                    : updated
+                            + statements.update(sql.announceFirst(
+                                    new Request.Announce(announce.run(), missing, announce.processes())));
+        });
+    }
+
+    Map<String, TermRow> read(List<String> keys) throws SQLException {
+        return unlessUnusable(
+                Map.of(),
+                () -> statements.queryMap(
+                        TableSql.readTerms(keys),
+                        row -> new TermRow(row.getString(2), row.getLong(3), row.getString(4))));
+    }
+
+    private <T> T unlessUnusable(T nothing, Work<T> work) throws SQLException {
+        if (problem != null) {
+            return nothing;
+        }
+        try {
+            return work.run();
+        } catch (SQLException e) {
+            if (Errors.meaningOf(e) == Errors.Meaning.LOCKED) {
+                problem = Problems.announcementsLocked(e);
+            } else if (Errors.isRefused(e)) {
+                String remedy = statements.remedy(
+                        e, "select, insert, update", NAME, statements.dialect().announcementTable());
+                problem = Problems.announcementsDenied(statements.user(), e, remedy);
+            } else {
+                throw e;
+            }
+            return nothing;
+        }
+    }
+}
