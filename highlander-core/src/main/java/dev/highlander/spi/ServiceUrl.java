@@ -54,7 +54,8 @@ public final class ServiceUrl {
      * that is meant for Highlander, because most drivers ignore it.
      */
     public static ServiceUrl ofValues(LockSettings settings, Context context) {
-        for (String name : List.of("namespace", "lease", "ledger", "job-records", "not-replicated", "listen")) {
+        for (String name : List.of(
+                "namespace", "lease", "ledger", "job-records", "quiet-heartbeats", "not-replicated", "listen")) {
             if (settings.url().contains("?" + name + "=") || settings.url().contains("&" + name + "=")) {
                 context.warn("The parameter " + name + " has no effect in this URL, which is for the database's driver."
                         + " Give it beside the URL: in LockSettings, as a property of Spring Boot, or as --" + name

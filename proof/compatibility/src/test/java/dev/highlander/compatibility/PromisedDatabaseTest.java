@@ -96,6 +96,7 @@ class PromisedDatabaseTest {
     private static String withoutChance(String payload) {
         return payload.replaceFirst("^(mark|who|here|that-is-all) \\d+", "$1 NONCE")
                 .replaceFirst("^(run|clean) (\\w+) \\d+", "$1 $2 TOKEN")
+                .replaceFirst("^(run .*) beats$", "$1") // all releases ignore a word after those that they know
                 .replaceFirst("RUNNING \\d+ \\d+", "RUNNING TOKEN MILLIS")
                 .replaceFirst("[0-9a-f]{32} (.*):\\d+$", "RUN $1:PORT");
     }

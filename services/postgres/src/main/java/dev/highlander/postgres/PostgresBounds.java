@@ -81,7 +81,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
 
     /**
      * The takeover after a freeze, a reset of the machine, or a cut of its network, counted from when the last confirmed
-     * check was sent:
+     * check was sent. It holds in every case; {@link #takeoverAfterAnnouncedSilence} is the usual one.
      *
      * <pre>
      *   0.2   leases   the next check is sent; the server gets it, and its reply is lost
@@ -92,6 +92,24 @@ public record PostgresBounds(Lease lease, Lease longest) {
      */
     public Duration takeoverAfterSilence() {
         return Duration.ofNanos(longest.heartbeat()).plus(deadSession()).plus(takeoverAfterCrash());
+    }
+
+    /**
+     * The same takeover if the holder announced its heartbeats, and the next node heard them without interruption. The settle
+     * then runs while the server waits:
+     *
+     * <pre>
+     *   0.2   leases   the next check is sent; the server announces it, and its reply is lost
+     * + the longer of
+     *   1.1   leases   the server ends the silent session, and a poll
+     *   1.25  leases   the settle
+     * </pre>
+     *
+     * @see PostgresLocks.Builder#quietHeartbeats()
+     */
+    public Duration takeoverAfterAnnouncedSilence() {
+        Duration free = deadSession().plus(longestPoll());
+        return (free.compareTo(settle()) > 0 ? free : settle()).plusNanos(longest.heartbeat());
     }
 
     /** How long the server keeps a session after its last statement if nothing tells it that the node is gone. */
@@ -160,7 +178,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
         return lease.length();
     }
 
-    /** The statements per second that an idle node sends while it runs a child. */
+    /** The statements per second that an idle node sends while it runs a child. Each may send a notification. */
     public double statementsPerSecondRunning() {
         return (double) SECOND / lease.heartbeat();
     }

@@ -76,7 +76,8 @@ public final class PostgresLocks implements Locks {
                 builder.lease,
                 builder.keepsLedger,
                 builder.schema,
-                builder.synchronousHeartbeats);
+                builder.synchronousHeartbeats,
+                builder.quietHeartbeats);
         this.time = builder.time;
         this.session = new PostgresSession(
                 connector,
@@ -247,6 +248,7 @@ public final class PostgresLocks implements Locks {
         private boolean storesJobs;
         private String jobRecordsHint = "Call jobRecords() on the builder of PostgresLocks.";
         private boolean synchronousHeartbeats;
+        private boolean quietHeartbeats;
         private Time time = Time.system();
         private Listen listen = Listen.OFF;
         private @Nullable String application;
@@ -399,10 +401,21 @@ public final class PostgresLocks implements Locks {
          * Makes each heartbeat wait for the server's synchronous standbys. A primary that is cut off from them then confirms
          * no lock. This only helps if every standby that may be promoted is synchronous. The session is refused if
          * {@code synchronous_standby_names} is empty. Each heartbeat costs a log flush on the primary and the standby. While
-         * the standby is unavailable, no node holds a key.
+         * the standby is unavailable, no node holds a key. Such heartbeats are always {@linkplain #quietHeartbeats() quiet}.
          */
         public Builder synchronousHeartbeats() {
             synchronousHeartbeats = true;
+            return this;
+        }
+
+        /**
+         * Stops this node from announcing its heartbeats. By default a holder in a small namespace sends a notification with
+         * each, so that a standby can count its settle from the last one. A quiet heartbeat takes no transaction number and
+         * needs no room on the server. The price is a {@linkplain PostgresBounds#takeoverAfterSilence() slower takeover} after a
+         * freeze or a cut. Other nodes need not have this setting.
+         */
+        public Builder quietHeartbeats() {
+            quietHeartbeats = true;
             return this;
         }
 

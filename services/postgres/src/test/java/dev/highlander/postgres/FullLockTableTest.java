@@ -56,7 +56,16 @@ final class FullLockTableTest {
         assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
+    /** The holder frees its spare places to say that it stops announcing. Then these are filled too. */
     private void fill() throws SQLException {
+        try (Notifications heard = new Notifications(nodes)) {
+            takeAllPlaces();
+            heard.skipTo("quiet");
+        }
+        takeAllPlaces();
+    }
+
+    private void takeAllPlaces() throws SQLException {
         statement.execute("do $$ declare i bigint := 1000; begin loop i := i + 1;"
                 + " begin perform pg_advisory_lock_shared(i); exception when out_of_memory then exit; end;"
                 + " end loop; end $$");

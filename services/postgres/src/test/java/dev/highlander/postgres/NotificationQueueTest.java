@@ -1,6 +1,7 @@
 package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Singleton;
@@ -15,12 +16,16 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Some session listens and stays in a transaction, so the server's queue of notifications fills up: what runs goes on. */
+@Execution(ExecutionMode.CONCURRENT)
 final class NotificationQueueTest {
     private static final Key ANOTHER = Key.of("another");
 
@@ -99,7 +104,9 @@ final class NotificationQueueTest {
     @Tag("thorough")
     void when_it_is_full_nothing_starts_until_there_is_room() throws Exception {
         startRelayAndListener(Nodes.STEADY_LEASE);
-        try {
+        try (Notifications heard = new Notifications(nodes)) {
+            fill(0.3);
+            heard.skipTo("quiet");
             fill(2);
         } catch (SQLException e) {
             assertThat(e.getSQLState()).isEqualTo("54000");
@@ -114,5 +121,22 @@ final class NotificationQueueTest {
         assertThat(nodes.awaitStart().term().key()).isEqualTo(ANOTHER);
         assertThat(relay.isRunning()).isTrue();
         assertThat(locks.condition()).isEqualTo(Condition.ready());
+    }
+
+    /** The holder has promised to announce its checks, and can't even take that back. */
+    @Test
+    @Tag("thorough")
+    void when_it_fills_up_between_two_checks_the_child_stops_and_starts_again_when_there_is_room() throws Exception {
+        startRelayAndListener(Nodes.STEADY_LEASE);
+        CompletableFuture<Condition.Problem> problem = Nodes.nextProblem(locks);
+
+        assertThatThrownBy(() -> nodes.execute(
+                        "select pg_notify('chatter', i || repeat('x', 7000)) from generate_series(1, 100) i"))
+                .hasMessageContaining("too many notifications");
+
+        relay.awaitEnd();
+        assertThat(problem.getNow(null)).extracting(Condition.Problem::code).isEqualTo("NOTIFY_QUEUE_FULL");
+        somebody.close();
+        assertThat(nodes.awaitStart().term().token()).isGreaterThan(relay.term().token());
     }
 }

@@ -35,10 +35,12 @@ class PromisedNotificationsTest {
     private static final LockId TEXT = LockId.of(Key.of("mail-relay"), Namespace.DEFAULT);
     private static final LockId PAIR = LockId.of(Key.pair(-1, 7), Namespace.DEFAULT);
     private static final RunId RUN = RunId.parse("00112233445566778899aabbccddeeff");
+    private static final Announcement BY = new Announcement(RUN, ListenAddress.parse("10.0.0.5:7000"));
 
     private static Map<String, Object> meanings() {
         Map<String, Object> all = new TreeMap<>();
         all.put("ask", new Message.Ask());
+        all.put("beat", new Message.Beat());
         all.put("clean 038e89c2ecadc62d 17592186044420", new Message.Clean(TEXT, 17_592_186_044_420L));
         all.put("free ffffffff00000007p", new Message.Free(PAIR));
         all.put(
@@ -56,10 +58,15 @@ class PromisedNotificationsTest {
                 "here 7 ffffffff00000007p WAITING -1 -1 #-1:7",
                 new Presence(PAIR, Key.pair(-1, 7), Presence.Standing.WAITING, OptionalLong.empty(), Optional.empty()));
         all.put("mark 7", new Message.Mark(7));
+        all.put("quiet", new Message.Quiet());
         all.put("run 038e89c2ecadc62d 5 10000", new Message.Run(TEXT, 5, 10_000));
         all.put(
                 "run 038e89c2ecadc62d 5 10000 00112233445566778899aabbccddeeff 10.0.0.5:7000",
-                new Message.Run(TEXT, 5, 10_000, new Announcement(RUN, ListenAddress.parse("10.0.0.5:7000"))));
+                new Message.Run(TEXT, 5, 10_000, BY, false));
+        all.put(
+                "run 038e89c2ecadc62d 5 10000 00112233445566778899aabbccddeeff 10.0.0.5:7000 beats",
+                new Message.Run(TEXT, 5, 10_000, BY, true));
+        all.put("run 038e89c2ecadc62d 5 10000 beats", new Message.Run(TEXT, 5, 10_000, null, true));
         all.put("say who mail-relay;and more", new Message.Say("who mail-relay;and more"));
         all.put("who 7", new Message.Who(7));
         return all;

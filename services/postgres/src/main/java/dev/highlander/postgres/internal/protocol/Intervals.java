@@ -40,6 +40,11 @@ public final class Intervals {
         return lease.nanos() / 2;
     }
 
+    /** The pause after a check whose message the server could not send, in nanoseconds. Several tries fit before a stop. */
+    static long checkRetry(Lease lease) {
+        return lease.heartbeat() / 4;
+    }
+
     /** An interval with its jitter; {@code random} is in [0, 1). */
     public static long jittered(long interval, double random) {
         return (long) (interval * (LEAST_JITTER + (MOST_JITTER - LEAST_JITTER) * random));

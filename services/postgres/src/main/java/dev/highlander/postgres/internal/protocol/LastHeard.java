@@ -28,18 +28,21 @@ final class LastHeard {
      * @param clean whether the child is down
      * @param backend the backend that sent the message
      * @param by the process that runs the child, if it has a lifeline
+     * @param beats the announced checks of the term, if it has promised them
      */
     record Said(
             boolean clean,
             int backend,
             long token,
-            @Nullable Announcement by) {
+            @Nullable Announcement by,
+            HeardBeats.@Nullable Series beats) {
         /** Whether {@code other} has the same content. */
         boolean says(@Nullable Said other) {
             return other != null
                     && clean == other.clean
                     && backend == other.backend
                     && token == other.token
+                    && beats == other.beats
                     && Objects.equals(by, other.by);
         }
     }

@@ -14,17 +14,27 @@ public sealed interface Message {
 
     /**
      * The child of this term runs or is about to start. {@code by} names the process that runs it, if that process has a
-     * lifeline.
+     * lifeline. With {@code beats}, the term promises that its session announces each check, until it sends {@code quiet}.
      */
     record Run(
             LockId lock,
             long token,
             long leaseMillis,
-            @Nullable Announcement by) implements Message {
+            @Nullable Announcement by,
+            boolean beats) implements Message {
+        /** The last word of a term that announces. Earlier versions ignore it. */
+        static final String BEATS = "beats";
+
         public Run(LockId lock, long token, long leaseMillis) {
-            this(lock, token, leaseMillis, null);
+            this(lock, token, leaseMillis, null, false);
         }
     }
+
+    /** The sender has checked its locks. */
+    record Beat() implements Message {}
+
+    /** The sender no longer announces its checks. */
+    record Quiet() implements Message {}
 
     /** Asks all nodes that run children to send {@code run} again. */
     record Ask() implements Message {}
@@ -57,9 +67,12 @@ public sealed interface Message {
                                             lock,
                                             Long.parseLong(words[2]),
                                             Long.parseLong(words[3]),
-                                            words.length < 6 ? null : AnnouncementFormat.parse(words[4], words[5])));
+                                            words.length < 6 ? null : AnnouncementFormat.parse(words[4], words[5]),
+                                            promisesBeats(words)));
                 case "clean" ->
                     words.length < 3 ? null : about(words[1], lock -> new Clean(lock, Long.parseLong(words[2])));
+                case "beat" -> new Beat();
+                case "quiet" -> new Quiet();
                 case "ask" -> new Ask();
                 case "say" -> words.length < 2 ? null : new Say(payload.substring("say ".length()));
                 case "free" -> words.length < 2 ? null : about(words[1], Free::new);
@@ -68,6 +81,11 @@ public sealed interface Message {
         } catch (NumberFormatException e) {
             return null;
         }
+    }
+
+    /** The word follows the lease, or the two words of a process. */
+    private static boolean promisesBeats(String[] words) {
+        return (words.length > 4 && words[4].equals(Run.BEATS)) || (words.length > 6 && words[6].equals(Run.BEATS));
     }
 
     private static @Nullable Message about(String wire, java.util.function.Function<LockId, Message> make) {

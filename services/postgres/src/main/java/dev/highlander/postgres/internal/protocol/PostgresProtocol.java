@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -31,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A granted lock does not permit a start yet. The server may have taken the lock from a holder that has not noticed. So
  * the new holder waits until the old holder's lease has certainly ended. This is the <em>settle</em>. It is skipped if the
  * last message about the lock before the grant was {@code clean}, received on an uninterrupted LISTEN. Then the old child was
- * down before the lock was given back. The ledger can prove the same. {@link PostgresRules} has the rules that safety rests
- * on.
+ * down before the lock was given back. The ledger can prove the same. If the old holder announced its checks, the settle counts
+ * from the last one. {@link PostgresRules} has the rules that safety rests on.
  *
  * <p>One request is under way at a time. The runner reports {@link Event.Ready}, executes the request, and reports its
  * reply. Only then does it report the notifications that came with the reply, because the reply names the mark to listen
@@ -43,6 +44,12 @@ public class PostgresProtocol {
      * The most locks in one statement while the session holds few. This keeps a statement from delaying a check for long.
      */
     public static final int BATCH = 1000;
+
+    /** The most nodes of a namespace in which checks are announced. Each announcement wakes every node. */
+    public static final int MOST_ANNOUNCING_NODES = 10;
+
+    /** The most locks of a session that announces its checks. It sends {@code run} for each whenever a node connects. */
+    public static final int MOST_ANNOUNCED_KEYS = BATCH;
 
     /**
      * A statement may cover 1/PART of the session's locks, and then takes about as long as a check. The server
@@ -94,14 +101,16 @@ public class PostgresProtocol {
     private final Tenures tenures;
     private final LastHeard lastHeard = new LastHeard();
     private final UnusedTerms unused = new UnusedTerms();
+    private final OwnBeats ownBeats = new OwnBeats();
+    private final HeardBeats heardBeats = new HeardBeats();
     private final TrySchedule tries;
 
     private final Set<Long> lasting = new HashSet<>();
     private final Set<RunId> certified = new HashSet<>();
     private @Nullable Supplier<@Nullable Announcement> announcement;
     private boolean asks;
-    /** The last hold that was announced again in answer to an {@code ask}; NEVER if no answer is pending. */
-    private long toldUpTo = NEVER;
+    /** Whether some terms may have to send {@code run} again. */
+    private boolean repeats;
 
     private long lastHold;
     /** The number of the mark that must arrive before the latest grants are checked for evidence; 0 if there is none. */
@@ -147,6 +156,11 @@ public class PostgresProtocol {
      */
     public void announcing(Supplier<@Nullable Announcement> by) {
         announcement = by;
+    }
+
+    /** Makes this node announce its checks while there is room for that. Call this before the first connection. */
+    public void announcingBeats() {
+        ownBeats.enable();
     }
 
     public List<Action> on(Event event, long now) {
@@ -287,8 +301,9 @@ public class PostgresProtocol {
         latestToken = 0;
         keepsLedger = ceiling != null;
         openAt = ceiling == null ? NEVER : rules.opensAt(ceiling, now);
-        asks = announcement != null;
-        toldUpTo = NEVER;
+        asks = announcement != null || ownBeats.isEnabled();
+        repeats = false;
+        ownBeats.connected();
         beatAt = now;
         hindered = false;
         tries.allAt(now);
@@ -302,6 +317,7 @@ public class PostgresProtocol {
         connected = false;
         if (!rules.evidenceOutlivesSession()) {
             lastHeard.forget();
+            heardBeats.forget();
         }
         unused.forget();
         tries.noneSoon();
@@ -333,18 +349,23 @@ public class PostgresProtocol {
             if (!rules.toleratesLease(run.leaseMillis(), lease, keepsLedger)) {
                 distrust(ProtocolProblems.leaseDiffers(lease, run.leaseMillis()));
             } else {
-                remember(run.lock(), new Said(false, sender, run.token(), run.by()));
+                HeardBeats.Series beats = run.beats() ? heardBeats.run(sender, now) : null;
+                remember(run.lock(), new Said(false, sender, run.token(), run.by(), beats));
                 if (sender != backend && contests.containsKey(run.lock())) {
                     latestToken = Math.max(latestToken, run.token());
                 }
                 tries.notSoon(run.lock());
             }
         } else if (message instanceof Message.Clean clean) {
-            remember(clean.lock(), new Said(true, sender, clean.token(), null));
+            remember(clean.lock(), new Said(true, sender, clean.token(), null, null));
         } else if (message instanceof Message.Say say) {
             unused.hear(say.text());
-        } else if (message instanceof Message.Ask) {
-            toldUpTo = sender == backend ? toldUpTo : 0;
+        } else if (message instanceof Message.Beat) {
+            heardBeats.beat(sender, now);
+        } else if (message instanceof Message.Quiet) {
+            heardBeats.quiet(sender);
+        } else if (message instanceof Message.Ask && sender != backend) {
+            repeatRuns();
         } else if (message instanceof Message.Free free) {
             if (contests.containsKey(free.lock())) {
                 tries.freed(free.lock(), now);
@@ -401,6 +422,7 @@ public class PostgresProtocol {
         for (Tenure held : tenures.in(Phase.GRANTED)) {
             held.after = lastHeard.lastProcess(held.lock);
             held.previous = rules.previous(lastHeard.of(held.lock));
+            held.settlesFrom = rules.settlesFrom(lastHeard.of(held.lock), held.settlesFrom);
             boolean evidence = rules.isEvidence(lastHeard.of(held.lock));
             if (keepsLedger && !evidence && !isCertified(held)) {
                 tenures.become(held, Phase.HEARD);
@@ -448,7 +470,9 @@ public class PostgresProtocol {
         boolean due = now >= beatAt;
         Request other = due && !(othersFirst && nothingRuns()) ? null : nextOther(now);
         othersFirst = false;
-        return other == null && due ? new Request.Beat(tenures.digest()) : other;
+        return other == null && due
+                ? new Request.Beat(tenures.digest(), ownBeats.check(count(Phase.STARTABLE) > 0))
+                : other;
     }
 
     private boolean nothingRuns() {
@@ -483,11 +507,9 @@ public class PostgresProtocol {
             asks = false;
             return new Request.Ask();
         }
-        if (toldUpTo != NEVER) {
-            Request told = tell(batch);
-            if (told != null) {
-                return told;
-            }
+        Request repeated = repeats ? nextRepeat(batch) : null;
+        if (repeated != null) {
+            return repeated;
         }
         List<Tenure> unread = tenures.in(Phase.HEARD, batch, held -> true);
         if (!unread.isEmpty()) {
@@ -528,18 +550,30 @@ public class PostgresProtocol {
             held.by = by;
             tenures.become(held, Phase.ANNOUNCING);
         });
-        return new Request.Run(termsOf(alike), by);
+        return new Request.Run(termsOf(alike), by, ownBeats.run());
     }
 
-    /** Announces the next batch of running children again, for nodes that came later. */
-    private @Nullable Request tell(int batch) {
+    /** Makes running terms send {@code run} again, if it promises announced checks or names the present process. */
+    private void repeatRuns() {
         Announcement by = announcement == null ? null : announcement.get();
+        for (Tenure held : tenures.view(Phase.STARTABLE)) {
+            held.repeats = ownBeats.announces() || (by != null && by.equals(held.by));
+            repeats |= held.repeats;
+        }
+    }
+
+    /** Returns the next batch of these terms. Each names the same process as it did at first. */
+    private @Nullable Request nextRepeat(int batch) {
+        List<Tenure> first = tenures.in(Phase.STARTABLE, 1, held -> held.repeats && !held.isGivenUp());
+        repeats = !first.isEmpty();
+        if (!repeats) {
+            return null;
+        }
+        Announcement by = first.get(0).by;
         List<Tenure> some = tenures.in(
-                Phase.STARTABLE,
-                batch,
-                held -> held.id > toldUpTo && !held.isGivenUp() && by != null && by.equals(held.by));
-        toldUpTo = some.size() < batch ? NEVER : some.get(batch - 1).id;
-        return by == null || some.isEmpty() ? null : new Request.Run(termsOf(some), by);
+                Phase.STARTABLE, batch, held -> held.repeats && !held.isGivenUp() && Objects.equals(by, held.by));
+        some.forEach(held -> held.repeats = false);
+        return new Request.Run(termsOf(some), by, ownBeats.run());
     }
 
     private @Nullable Request nextTry(int batch, long now) {
@@ -584,8 +618,8 @@ public class PostgresProtocol {
         }
         if (reply instanceof Reply.NotNow) {
             notNow(request, now);
-        } else if (request instanceof Request.Beat && reply instanceof Reply.Checked checked) {
-            beat(rules.confirms(checked), sent, now);
+        } else if (request instanceof Request.Beat beat && reply instanceof Reply.Checked checked) {
+            beat(beat, checked, sent, now);
         } else if (request instanceof Request.Read && reply instanceof Reply.Read answer) {
             read(answer.ledger(), now);
         } else if (request instanceof Request.Read && reply instanceof Reply.Checked checked && !checked.good()) {
@@ -625,18 +659,26 @@ public class PostgresProtocol {
         } else if (request instanceof Request.Run) {
             List<Tenure> first = tenures.in(Phase.ANNOUNCING);
             first.forEach(held -> tenures.become(held, Phase.BEGUN));
-            toldUpTo = first.isEmpty() ? 0 : toldUpTo;
+            if (first.isEmpty()) {
+                repeatRuns();
+            }
+        } else if (request instanceof Request.Beat) {
+            ownBeats.failed();
+            beatAt = now + Intervals.checkRetry(lease);
         } else if (request instanceof Request.Open) {
             openAt = now;
         }
     }
 
-    private void beat(boolean good, Sent sent, long now) {
-        if (good) {
+    private void beat(Request.Beat beat, Reply.Checked checked, Sent sent, long now) {
+        if (rules.confirms(checked)) {
             actions.add(new Action.Trust(rules.trustedFrom(sent, now)));
             beatAt = sent.at() + (tenures.isEmpty() ? Intervals.idleHeartbeat(lease) : lease.heartbeat());
             othersFirst = now >= beatAt;
             hindered = false;
+            if (ownBeats.confirmed(beat.says(), checked.hasRoom() && tenures.size() <= MOST_ANNOUNCED_KEYS)) {
+                repeatRuns();
+            }
         } else {
             distrust(ProtocolProblems.lockGone());
         }

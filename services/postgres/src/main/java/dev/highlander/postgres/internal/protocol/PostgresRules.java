@@ -129,4 +129,13 @@ public class PostgresRules {
     boolean toleratesLease(long otherMillis, Lease own, boolean keepsLedger) {
         return keepsLedger || otherMillis == own.length().toMillis();
     }
+
+    /**
+     * Rule 10: if the last term before the mark still announced its checks, the settle counts from the receipt of the last
+     * announcement. No confirmed check of that term was sent later.
+     */
+    long settlesFrom(@Nullable Said last, long granted) {
+        HeardBeats.Series beats = last == null ? null : last.beats();
+        return beats == null || beats.isOver ? granted : Math.min(granted, beats.heardAt);
+    }
 }

@@ -27,10 +27,18 @@ public sealed interface Reply {
 
     /**
      * The server did nothing, because a resource such as its lock table is exhausted, or a wait for a lock timed out. Tries,
-     * beats, cleans and unlocks never get this reply.
+     * cleans, unlocks and checks without a message never get this reply.
      */
     record NotNow() implements Reply {}
 
-    /** Answers a beat, an ask or an open with whether all is well. A read on a server in recovery gets it too. */
-    record Checked(boolean good) implements Reply {}
+    /**
+     * Answers a beat, an ask or an open with whether all is well. A read on a server in recovery gets it too.
+     *
+     * @param hasRoom whether a beat has found the namespace small enough, and the server empty enough, for announced checks
+     */
+    record Checked(boolean good, boolean hasRoom) implements Reply {
+        public Checked(boolean good) {
+            this(good, false);
+        }
+    }
 }

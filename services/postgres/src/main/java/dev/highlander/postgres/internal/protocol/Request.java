@@ -1,6 +1,8 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.AnnouncementFormat;
+import dev.highlander.lock.Lease;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +29,46 @@ public sealed interface Request {
 
     /**
      * Sends {@code run} for each of these terms whose lock this session holds. The message names the process {@code by},
-     * if there is one. The commit waits for no disk and no standby, because all other notifications wait for it.
+     * if there is one, and with {@code beats} it promises announced checks. The commit waits for no disk and no standby, because
+     * all other notifications wait for it.
      */
-    record Run(List<Term> terms, @Nullable Announcement by) implements Request {
+    record Run(List<Term> terms, @Nullable Announcement by, boolean beats) implements Request {
         @Override
         public List<LockId> locks() {
             return locksOf(terms);
+        }
+
+        /** The words of the message after the token. */
+        public String words(Lease lease) {
+            StringBuilder words = new StringBuilder().append(lease.length().toMillis());
+            if (by != null) {
+                words.append(' ').append(AnnouncementFormat.wire(by));
+            }
+            return (beats ? words.append(' ').append(Message.Run.BEATS) : words).toString();
         }
     }
 
     /** Asks all nodes that run children to send {@code run} again. */
     record Ask() implements Request {}
 
-    /** Checks that the server is a primary, and that this session holds the locks with the given digest. */
-    record Beat(String digest) implements Request {}
+    /**
+     * Checks that the server is a primary, and that this session holds the locks with the given digest. The same transaction
+     * sends the message {@code says}.
+     */
+    record Beat(String digest, Says says) implements Request {}
+
+    /** The message of a check. */
+    enum Says {
+        NOTHING(""),
+        BEAT("beat"),
+        QUIET("quiet");
+
+        public final String payload;
+
+        Says(String payload) {
+            this.payload = payload;
+        }
+    }
 
     /**
      * Sends {@code clean} and {@code free} for each of these terms whose lock this session holds, and gives the lock back.

@@ -22,10 +22,10 @@ final class Tenures {
         final long claim;
         final LockId lock;
         final Sent sent;
-        final long settlesFrom;
         /** Whether the child may outlive this process. */
         final boolean lasts;
 
+        long settlesFrom;
         long startNotBefore = Long.MAX_VALUE;
         /** The run whose death would end the settle. */
         @Nullable
@@ -41,6 +41,8 @@ final class Tenures {
         boolean told;
         /** Whether a child may have started. */
         boolean isUsed;
+        /** Whether the term is to send {@code run} again. */
+        boolean repeats;
 
         private Phase phase = Phase.GRANTED;
         private boolean givenUp;

@@ -4,6 +4,7 @@ import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.PostgresBounds;
+import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.spi.Explanation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,15 +24,26 @@ final class PostgresExplanation extends Explanation {
             "A session of its own: a direct connection, or a pooler in session mode; any other is refused.",
             "Durable commits (fsync on), for tokens that never go back.");
 
+    private static final String ANNOUNCED =
+            "A notification that announces each check of the node that runs it, while the"
+                    + " namespace has at most " + PostgresProtocol.MOST_ANNOUNCING_NODES
+                    + " nodes, the node has at most "
+                    + PostgresProtocol.MOST_ANNOUNCED_KEYS
+                    + " keys, and the database has room. Only a standby that stayed connected"
+                    + " can use it. Nodes before 0.3.0 neither send nor use it.";
+
     private final PostgresBounds bounds;
     private final boolean ledger;
+    private final boolean quiet;
     /** Whether the ledger was asked for the longest lease of all nodes. */
     private final boolean asked;
 
-    PostgresExplanation(PostgresBounds bounds, Guarantee guarantee, Stop stop, boolean ledger, boolean asked) {
+    PostgresExplanation(
+            PostgresBounds bounds, Guarantee guarantee, Stop stop, boolean ledger, boolean quiet, boolean asked) {
         super(guarantee, stop);
         this.bounds = bounds;
         this.ledger = ledger;
+        this.quiet = quiet;
         this.asked = asked;
     }
 
@@ -63,7 +75,10 @@ final class PostgresExplanation extends Explanation {
                 + " of the last check, " + (kills ? "" : "killed after " + grace + ", ") + "dead within "
                 + atMost(bounds.childIsDead());
         String settled = atMost(bounds.takeoverAfterCrash());
-        String silence = atMost(bounds.takeoverAfterSilence()) + " after the last check";
+        String silence = quiet
+                ? atMost(bounds.takeoverAfterSilence()) + " after the last check"
+                : atMost(bounds.takeoverAfterAnnouncedSilence()) + " after the last check, if that was announced; else "
+                        + atMost(bounds.takeoverAfterSilence());
         return List.of(
                 cleanStop(
                         "It is stopped",
@@ -117,7 +132,8 @@ final class PostgresExplanation extends Explanation {
                         Locale.ROOT,
                         "%.1f statements a second of the node that runs it, %.1f of one that stands by, when idle.",
                         bounds.statementsPerSecondRunning(),
-                        bounds.statementsPerSecondStandingBy()));
+                        bounds.statementsPerSecondStandingBy()),
+                quiet ? "No notification with a check, because heartbeats are quiet." : ANNOUNCED);
     }
 
     @Override
@@ -157,6 +173,10 @@ final class PostgresExplanation extends Explanation {
                 ledger,
                 "settleMillis",
                 bounds.settle().toMillis(),
+                "quietHeartbeats",
+                quiet,
+                "announcedSilenceMillis",
+                (quiet ? bounds.takeoverAfterSilence() : bounds.takeoverAfterAnnouncedSilence()).toMillis(),
                 "cost",
                 Map.of(
                         "connections",

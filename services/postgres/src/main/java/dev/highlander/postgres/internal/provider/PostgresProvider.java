@@ -36,7 +36,15 @@ public final class PostgresProvider implements LockServiceProvider {
 
     @Override
     public Set<String> settings() {
-        return Set.of("ledger", "ledger-schema", "job-records", "user", "password", "application", Listen.SETTING);
+        return Set.of(
+                "ledger",
+                "ledger-schema",
+                "job-records",
+                "quiet-heartbeats",
+                "user",
+                "password",
+                "application",
+                Listen.SETTING);
     }
 
     @Override

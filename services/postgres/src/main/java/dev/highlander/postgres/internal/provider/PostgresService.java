@@ -70,6 +70,10 @@ public record PostgresService(
         return settings.isOn("ledger");
     }
 
+    private boolean isQuiet() {
+        return settings.isOn("quiet-heartbeats");
+    }
+
     @Override
     public Locks open(Node node, Lease lease) {
         PostgresLocks.Builder builder =
@@ -79,6 +83,9 @@ public record PostgresService(
         }
         if (settings.isOn("job-records")) {
             builder.jobRecords();
+        }
+        if (isQuiet()) {
+            builder.quietHeartbeats();
         }
         builder.jobRecordsHint(jobRecordsHint);
         Optional<String> application = settings.get("application");
@@ -96,8 +103,9 @@ public record PostgresService(
     @Override
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
         return connected.orElse(null) instanceof PostgresLocks locks
-                ? new PostgresExplanation(locks.bounds(), locks.guarantee(), stop, keepsLedger(), true)
-                : new PostgresExplanation(new PostgresBounds(lease), guarantee(lease), stop, keepsLedger(), false);
+                ? new PostgresExplanation(locks.bounds(), locks.guarantee(), stop, keepsLedger(), isQuiet(), true)
+                : new PostgresExplanation(
+                        new PostgresBounds(lease), guarantee(lease), stop, keepsLedger(), isQuiet(), false);
     }
 
     @Override

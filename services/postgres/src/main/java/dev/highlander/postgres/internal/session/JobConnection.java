@@ -4,6 +4,7 @@ import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.postgres.internal.protocol.LogInLimit;
 import dev.highlander.postgres.internal.url.ServerSettings;
 import java.sql.Connection;
 import java.sql.SQLException;

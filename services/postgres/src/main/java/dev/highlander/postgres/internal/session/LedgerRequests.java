@@ -25,7 +25,6 @@ final class LedgerRequests {
     private final LedgerSql sql;
     private final Conversation notes;
     private final SessionSettings settings;
-    private final String beat;
     private boolean wasLocked;
 
     LedgerRequests(
@@ -39,15 +38,19 @@ final class LedgerRequests {
         this.sql = LedgerSql.of(access.table(), timeline);
         this.notes = notes;
         this.settings = settings;
-        this.beat = Sql.beat(settings.synchronous(), LedgerSql.check(access));
     }
 
-    PreparedStatement beat(String digest) throws SQLException {
-        return connection.prepare(beat, digest, access.table().schema());
+    /** The columns that a check needs for {@link #obstacle}. Their parameter is the {@link #schema}. */
+    String checkColumns() {
+        return LedgerSql.check(access);
+    }
+
+    String schema() {
+        return access.table().schema();
     }
 
     /**
-     * Reads from the reply to {@link #beat} why no key can be taken, if there is a reason. A lock on the ledger's table
+     * Reads from the reply to a check why no key can be taken, if there is a reason. A lock on the ledger's table
      * counts once two checks in a row have seen it.
      *
      * @throws RefusedException if the table is gone. A restored table lacks this session's terms, so the session must end

@@ -1,6 +1,5 @@
 package dev.highlander.postgres.internal.session;
 
-import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
@@ -9,6 +8,7 @@ import dev.highlander.postgres.internal.protocol.Request;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,6 +29,9 @@ final class LockRequests {
     private final String begin;
     private final String token;
     private final String check;
+    private final String announcedCheck;
+    private final int nodesLock;
+    private final BeatRoom beatRoom;
     private final @Nullable LedgerRequests ledger;
     private final Set<LockId> held = new HashSet<>();
     /**
@@ -37,6 +40,7 @@ final class LockRequests {
     private long share;
 
     private long places;
+    private long database;
     /** How many more locks this session may take beyond its share, as of the last look at the table. */
     private long room;
 
@@ -68,7 +72,11 @@ final class LockRequests {
         this.channel = settings.channel();
         this.begin = Sql.begin(timeline);
         this.token = Sql.token(timeline);
-        this.check = settings.synchronous() ? Sql.beat(true, "") : Sql.BEAT;
+        String ofLedger = ledger == null ? "" : ledger.checkColumns();
+        this.check = Sql.beat(ofLedger, settings.synchronous() ? Sql.SYNCHRONOUSLY : "");
+        this.announcedCheck = Sql.beat(ofLedger, Sql.SAYING);
+        this.nodesLock = Channels.nodes(settings.namespace());
+        this.beatRoom = new BeatRoom(connection, settings);
         this.ledger = ledger;
     }
 
@@ -100,21 +108,23 @@ final class LockRequests {
     }
 
     private void handOverNothing() throws SQLException, RefusedException {
-        executeAll(new Request.Try(List.of()), new Request.Run(List.of(), null), new Request.Clean(List.of()));
+        executeAll(new Request.Try(List.of()), new Request.Run(List.of(), null, false), new Request.Clean(List.of()));
     }
 
     /** Without a lock, none of these requests sends a notification. */
     private void executeAll(Request... withoutLocks) throws SQLException, RefusedException {
         for (Request each : withoutLocks) {
-            execute(each);
+            execute(each, false);
         }
     }
 
     /**
      * Executes a request. If the server can't carry it out now, the session continues, because ending it would lose its other
      * keys. A session without other keys ends, so that operators see the problem.
+     *
+     * @param runsKeys whether children run under this session, also while the request is under way
      */
-    Reply execute(Request request) throws SQLException, RefusedException {
+    Reply execute(Request request, boolean runsKeys) throws SQLException, RefusedException {
         boolean tries = request instanceof Request.Try;
         List<LockId> locks = request.locks();
         try {
@@ -124,7 +134,8 @@ final class LockRequests {
                 tidyQueue();
             }
             int own = tries ? 0 : locks.size();
-            if (request instanceof Request.Beat || !Problems.isLeftUndone(e) || held.size() <= own) {
+            boolean onlyChecks = request instanceof Request.Beat beat && beat.says() == Request.Says.NOTHING;
+            if (onlyChecks || !Problems.isLeftUndone(e) || (held.size() <= own && !runsKeys)) {
                 throw e;
             }
             if (tries) {
@@ -186,13 +197,12 @@ final class LockRequests {
             return check(connection.prepare(Sql.ASK, channel));
         }
         if (request instanceof Request.Run run) {
-            String lease = Long.toString(settings.lease().length().toMillis());
-            String rest = run.by() == null ? lease : lease + " " + AnnouncementFormat.wire(run.by());
+            String rest = run.words(settings.lease());
             String tokens = Query.array(run.terms(), Request.Term::token);
             return new Reply.Did(connection.places(connection.prepare(Sql.RUN, channel, rest, locks, tokens), locks));
         }
         if (request instanceof Request.Beat beat) {
-            return beat(ledger == null ? connection.prepare(check, beat.digest()) : ledger.beat(beat.digest()));
+            return beat(beat);
         }
         if (request instanceof Request.Clean clean) {
             String tokens = Query.array(clean.terms(), Request.Term::token);
@@ -239,6 +249,7 @@ final class LockRequests {
             row.next();
             share = row.getLong(1);
             places = row.getLong(2);
+            database = row.getLong(3);
             room = 0;
         }
     }
@@ -323,14 +334,20 @@ final class LockRequests {
     }
 
     /** Refuses a read-only server, because it is often about to be replaced. */
-    private Reply beat(PreparedStatement statement) throws SQLException, RefusedException {
+    private Reply beat(Request.Beat beat) throws SQLException, RefusedException {
         alone = false;
+        if (beat.says() == Request.Says.QUIET) {
+            beatRoom.giveUp();
+        }
+        PreparedStatement statement = prepareCheck(beat);
         boolean good;
         boolean readOnly;
+        boolean hasRoom;
         try (ResultSet row = statement.executeQuery()) {
             good = row.next() && row.getBoolean(1);
             readOnly = row.getBoolean(2);
             seeTaken(row.getLong(3));
+            hasRoom = beatRoom.isShownBy(row) && room > 0;
             if (ledger != null) {
                 ledger.obstacle(row).ifPresent(this::hinder);
             }
@@ -339,7 +356,20 @@ final class LockRequests {
         if (readOnly) {
             throw new RefusedException(Problems.readOnly());
         }
-        return new Reply.Checked(good);
+        return new Reply.Checked(good, hasRoom && beatRoom.reserve());
+    }
+
+    private PreparedStatement prepareCheck(Request.Beat beat) throws SQLException {
+        List<Object> parameters = new ArrayList<>(List.of(beat.digest()));
+        if (ledger != null) {
+            parameters.add(ledger.schema());
+        }
+        parameters.addAll(List.of(database, nodesLock));
+        if (beat.says() == Request.Says.NOTHING) {
+            return connection.prepare(check, parameters.toArray());
+        }
+        parameters.addAll(List.of(channel, beat.says().payload));
+        return connection.prepare(announcedCheck, parameters.toArray());
     }
 
     private Reply check(PreparedStatement statement) throws SQLException, RefusedException {

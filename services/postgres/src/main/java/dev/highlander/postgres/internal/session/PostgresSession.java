@@ -18,6 +18,7 @@ import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.LogInLimit;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.protocol.Request;
@@ -150,6 +151,9 @@ public final class PostgresSession implements Runnable {
                 Lifelines.open(listen.guardAlone(), node, lease, time, conditions, messages, this::post, new Deaths());
         if (listens) {
             protocol.announcing(this::announcement);
+        }
+        if (settings.announcesBeats()) {
+            protocol.announcingBeats();
         }
         this.conversation = new Conversation(lease, time, protocol, this::post, this::confirmed);
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
@@ -507,7 +511,7 @@ public final class PostgresSession implements Runnable {
             }
         }
         try {
-            Reply reply = present.requests().execute(request);
+            Reply reply = present.requests().execute(request, conversation.runsKeys());
             Optional<Problem> met = present.requests().takeObstacle();
             if (met.isPresent()) {
                 obstacle.met(met.get(), time.nanos());

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param schema the schema of the ledger; null for any that has it, or else the first of the search path in which it may
  *     be created
  * @param synchronous whether heartbeats wait for the standbys that the server's commits wait for
+ * @param quiet whether heartbeats are never announced
  */
 public record SessionSettings(
         Node node,
@@ -20,7 +21,13 @@ public record SessionSettings(
         Lease lease,
         boolean keepsLedger,
         @Nullable String schema,
-        boolean synchronous) {
+        boolean synchronous,
+        boolean quiet) {
+    /** A synchronous heartbeat is never announced, because all notifications of the server would wait for its standbys. */
+    public boolean announcesBeats() {
+        return !quiet && !synchronous;
+    }
+
     LockId leaseLock() {
         return Channels.leaseLock(namespace, lease, keepsLedger);
     }

@@ -71,9 +71,10 @@ public final class Sql {
             + " pg_try_advisory_lock(" + NUMBER + ") else pg_try_advisory_lock(k.a, k.b) end"
             + " then pg_notify(?, 'mark ' || ?) is not null else false end limit ?) got on true";
 
-    /** Reads the size of the server's lock table: for each session, and in all. */
+    /** Reads the size of the server's lock table, for each session and in all, and the number of this database. */
     static final String PLACES = "select s.each, s.each * (current_setting('max_connections')::bigint"
-            + " + current_setting('max_prepared_transactions')::bigint)"
+            + " + current_setting('max_prepared_transactions')::bigint),"
+            + " (select oid::bigint from pg_database where datname = current_database())"
             + " from (select current_setting('max_locks_per_transaction')::bigint as each) s";
 
     private static final String TAKEN_PLACES = "count(*) filter (where not l.fastpath)";
@@ -117,6 +118,12 @@ public final class Sql {
     public static final String UNLOCK = "select k.i, case k.s when 1 then pg_advisory_unlock(" + NUMBER
             + ") else pg_advisory_unlock(k.a, k.b) end, " + SAY_FREE + " from " + LOCKS;
 
+    static final String TAKE_SPARE = "select pg_try_advisory_lock_shared(?::bigint)";
+    static final String GIVE_SPARE_BACK = "select pg_advisory_unlock_shared(?::bigint)";
+
+    /** Matches the spare locks of {@link BeatRoom}. No other lock of a session is shared and has a single number. */
+    private static final String SPARE = "l.mode = 'ShareLock' and l.objsubid = 1";
+
     /**
      * The columns of a check: whether the server is a primary and the {@code Digest} matches, whether the session is
      * read-only, and how full the lock table is. The server reads the locks of all sessions anyway, so the digest and the
@@ -124,14 +131,29 @@ public final class Sql {
      */
     private static final String CHECKS = "select not pg_is_in_recovery() and coalesce(sum(hashint8extended("
             + "l.objid::bigint, (l.classid::bigint << 2) | l.objsubid::bigint) >> 24) filter (where " + OURS
-            + "), 0) = ?::bigint, current_setting('transaction_read_only')::bool, " + TAKEN_PLACES;
+            + " and not (" + SPARE + ")), 0) = ?::bigint, current_setting('transaction_read_only')::bool, "
+            + TAKEN_PLACES;
 
-    public static final String BEAT = beat(false, "");
+    /** The columns that show whether there is room for announced checks: the nodes of the namespace, and the queue. */
+    private static final String ROOM =
+            ", count(*) filter (where l.locktype = 'advisory' and l.database = ?::bigint::oid"
+                    + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objsubid = 2) as nodes,"
+                    + " pg_notification_queue_usage() as queue";
 
-    /** A check with {@code more} columns. A synchronous one writes to the log, so it waits for the standbys as commits do. */
-    static String beat(boolean synchronous, String more) {
-        return CHECKS + more + (synchronous ? ", pg_logical_emit_message(true, 'highlander', 'beat')" : "")
-                + " from pg_locks l";
+    /** Makes a check write to the log, so that it waits for the standbys as commits do. */
+    static final String SYNCHRONOUSLY = ", pg_logical_emit_message(true, 'highlander', 'beat')";
+
+    /**
+     * Rule 10: makes a check send a message. The server queues it when the check commits. That is before the session can lose
+     * the locks that the check has seen, so the next holder hears it before its own mark.
+     */
+    static final String SAYING = ", pg_notify(?, ?)" + AT_ONCE;
+
+    public static final String BEAT = beat("", "");
+
+    /** A check with the columns of a {@code ledger}, and with an {@code effect}. Either may be empty. */
+    static String beat(String ledger, String effect) {
+        return CHECKS + ledger + ROOM + effect + " from pg_locks l";
     }
 
     // Admission.

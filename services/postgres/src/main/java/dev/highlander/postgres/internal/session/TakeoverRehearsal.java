@@ -94,7 +94,7 @@ final class TakeoverRehearsal implements Claimant {
         Claim claim = conversation.claim(Key.number(1), lock, this, true);
         String run = "run " + lock.wire() + " 1 " + Lease.DEFAULT.length().toMillis();
         if (other == null) {
-            hear(THEIRS, run);
+            hear(THEIRS, run + " beats");
         } else {
             hear(THEIRS, run + " " + AnnouncementFormat.wire(other));
             conversation.hungUp(other.run());
@@ -149,7 +149,7 @@ final class TakeoverRehearsal implements Claimant {
             }
         };
         SessionSettings settings =
-                new SessionSettings(Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false);
+                new SessionSettings(Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false);
         PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), Listen.OFF, NAME);
         session.start();
         session.claim(Key.number(1), LockId.of(1), this).withdraw();

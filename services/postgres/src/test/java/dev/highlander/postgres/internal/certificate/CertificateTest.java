@@ -61,6 +61,7 @@ class CertificateTest {
                 .namespace(new Namespace(namespace))
                 .node(Node.named(node))
                 .lease(LEASE)
+                .quietHeartbeats() // so that only a certificate can shorten a settle
                 .listen(HERE);
     }
 

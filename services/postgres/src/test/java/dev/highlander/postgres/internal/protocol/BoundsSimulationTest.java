@@ -24,9 +24,13 @@ final class BoundsSimulationTest {
     private static final Duration MESSAGES = Duration.ofMillis(30);
 
     private static void assertLongest(ToLongFunction<Run> takeover, Duration bound) {
+        assertLongest(SimOptions.real(), takeover, bound);
+    }
+
+    private static void assertLongest(SimOptions options, ToLongFunction<Run> takeover, Duration bound) {
         long longest = 0;
         for (long seed = 0; seed < RUNS; seed++) {
-            longest = Math.max(longest, takeover.applyAsLong(new Run(seed)));
+            longest = Math.max(longest, takeover.applyAsLong(new Run(seed, options)));
         }
         assertThat(Duration.ofNanos(longest)).isBetween(bound.multipliedBy(97).dividedBy(100), bound.plus(MESSAGES));
     }
@@ -40,6 +44,17 @@ final class BoundsSimulationTest {
                     return run.untilNext() - lastCheck;
                 },
                 BOUNDS.takeoverAfterSilence());
+    }
+
+    @Test
+    void a_holder_that_announces_its_checks_is_replaced_within_the_shorter_bound() {
+        assertLongest(
+                SimOptions.real().announcing(),
+                run -> {
+                    long lastCheck = run.atNextCheck(() -> run.holder.cut(true, true));
+                    return run.untilNext() - lastCheck;
+                },
+                BOUNDS.takeoverAfterAnnouncedSilence());
     }
 
     @Test
@@ -85,9 +100,9 @@ final class BoundsSimulationTest {
         private boolean started;
         private Runnable atCheck;
 
-        Run(long seed) {
+        Run(long seed, SimOptions all) {
             world = new SimWorld(seed, false);
-            SimOptions options = SimOptions.real().only(Set.of("node-1", "node-2"));
+            SimOptions options = all.only(Set.of("node-1", "node-2"));
             SimWeather weather = new SimWeather(world.chances("weather", 0), Simulation.LEASE, options);
             weather.clearUp();
             SimServer server = new SimServer(world, weather, Simulation.LEASE, options);

@@ -153,7 +153,8 @@ final class CertificateMutants {
                         granted.stream()
                                 .map(lock -> new Request.Term(lock, ExploreMessages.NO_TERM))
                                 .toList(),
-                        by.get());
+                        by.get(),
+                        false);
                 granted = Set.of();
                 return early;
             }

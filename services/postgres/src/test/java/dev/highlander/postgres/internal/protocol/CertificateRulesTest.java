@@ -225,11 +225,11 @@ class CertificateRulesTest {
         node.pass(LEASE.settle());
 
         node.began(5);
-        Request.Run ofKey = new Request.Run(List.of(new Request.Term(KEY, 5)), OWN);
+        Request.Run ofKey = new Request.Run(List.of(new Request.Term(KEY, 5)), OWN, false);
         assertThat(node.take(Request.Run.class)).isEqualTo(ofKey);
         node.answer(new Reply.Did(Set.of(KEY)));
         assertThat(node.take(Request.Run.class))
-                .isEqualTo(new Request.Run(List.of(new Request.Term(OTHER_KEY, 5)), null));
+                .isEqualTo(new Request.Run(List.of(new Request.Term(OTHER_KEY, 5)), null, false));
         node.answer(new Reply.Did(Set.of(OTHER_KEY)));
 
         node.hear(7, "ask");
@@ -326,7 +326,8 @@ class CertificateRulesTest {
     @Test
     void messages_are_read_and_written_alike_and_a_wrong_address_is_none() {
         String run = "run " + KEY.wire() + " 5 10000 ";
-        assertThat(Message.parse(run + AnnouncementFormat.wire(ONE))).isEqualTo(new Message.Run(KEY, 5, 10_000, ONE));
+        assertThat(Message.parse(run + AnnouncementFormat.wire(ONE)))
+                .isEqualTo(new Message.Run(KEY, 5, 10_000, ONE, false));
         for (String wrong : new String[] {
             "x y", ONE.run().hex() + " db.example:7000", ONE.run().hex()
         }) {

@@ -40,7 +40,7 @@ class CertificateSimulationTest {
     }
 
     private static void neverTwo(long first, long seeds) {
-        SimOptions options = options(CertificateMutants.REAL);
+        SimOptions options = options(CertificateMutants.REAL).announcing();
         long certificates = 0;
         for (long seed = first; seed < first + seeds; seed++) {
             Simulation.Outcome outcome = Simulation.run(seed, options);

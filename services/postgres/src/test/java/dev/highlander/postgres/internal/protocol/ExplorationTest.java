@@ -49,7 +49,8 @@ class ExplorationTest {
 
         assertThat(outcome.takeoversByEvidence()).isPositive();
         assertThat(outcome.takeoversBySettle()).isPositive();
-        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.PROMOTION))) {
+        for (Fault fault : EnumSet.complementOf(
+                EnumSet.of(Fault.PROMOTION, Fault.NO_ROOM_TO_ANNOUNCE, Fault.ANNOUNCEMENT_FAILS))) {
             assertThat(outcome.faults().get(fault)).as("%s", fault).isPositive();
         }
         assertReached(
@@ -87,6 +88,26 @@ class ExplorationTest {
 
         assertThat(outcome.takeoversBySettle()).isPositive();
         assertReached(outcome, Seen.STARTED_WITH_CERTIFICATE, Seen.SETTLE_CUT_SHORT, Seen.STARTED_WITH_EVIDENCE);
+    }
+
+    @Test
+    @Tag("thorough")
+    void two_nodes_that_announce_their_checks() {
+        assumeTrue(OTHER == null, "another exploration is asked for");
+        Exploration.Outcome outcome =
+                explore(ExploreConfig.of(2, 2, 1, 2, Way.AFTER_A_CLEAN_RELEASE, Way.ANNOUNCED_CHECKS));
+
+        assertReached(outcome, Seen.SETTLE_COUNTED_FROM_AN_ANNOUNCEMENT);
+        assertThat(outcome.faults().get(Fault.NO_ROOM_TO_ANNOUNCE)).isPositive();
+        assertThat(outcome.faults().get(Fault.ANNOUNCEMENT_FAILS)).isPositive();
+    }
+
+    @Test
+    void a_session_that_ends_after_its_announcements_did() {
+        assumeTrue(OTHER == null && LONG, "with -Pdrills");
+
+        explore(ExploreConfig.of(2, 2, 2, 2, Way.AFTER_A_CLEAN_RELEASE, Way.ANNOUNCED_CHECKS)
+                .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.NO_ROOM_TO_ANNOUNCE, Fault.ANNOUNCEMENT_FAILS));
     }
 
     @Test

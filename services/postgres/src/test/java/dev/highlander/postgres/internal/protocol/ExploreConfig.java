@@ -34,6 +34,10 @@ record ExploreConfig(
         NODE_LOSES_ITS_SESSION,
         LOCKS_DROPPED_IN_A_LIVING_SESSION,
         REPLY_TO_A_CHECK_IS_LATE,
+        /** From now on, the checks of the holder's session find no room for announcements; only where checks are announced. */
+        NO_ROOM_TO_ANNOUNCE,
+        /** The server can't send the message of the holder's next check; likewise. */
+        ANNOUNCEMENT_FAILS,
         /** A standby takes over, without what it has not received; only where a ledger is kept. */
         PROMOTION,
         FREEZE,
@@ -66,6 +70,8 @@ record ExploreConfig(
         STRANGERS,
         /** They name themselves in what they say, and hear at some time or other of each other's deaths. */
         CERTIFICATES,
+        /** Holders announce their checks. */
+        ANNOUNCED_CHECKS,
         /** A node's threads do one piece of work at a time and hear notifications at any time, rather than at once. */
         SLOW_THREADS
     }

@@ -86,7 +86,7 @@ final class ExploreImage extends Image {
         rule(SKIP, "SingletonMachine.policy", "SingletonMachine.out", "PostgresProtocol.actions");
         rule(SKIP, "PostgresProtocol.announcement", "TellsTooEarly.by", "ExploreNode.backend");
         rule(DUE, "TrySchedule.lookAt");
-        rule(NUMBER, "TrySchedule.nextLook", "PostgresProtocol.toldUpTo");
+        rule(NUMBER, "TrySchedule.nextLook");
         rule(SKIP, "Tenures.byPhase", "Tenures.givenUp", "Tenures.digest");
         rule(SKIP, "LastHeard.latest", "LastHeard.runners");
         // Only jobs read it.

@@ -28,6 +28,12 @@ final class ExploreMessages {
     private static final int CLEAN = 8;
     private static final int RUN = 16;
     static final int ASK = 24;
+    /** Checks by a node that holds the key, with a message. */
+    static final int BEAT_ANNOUNCED = 25;
+
+    static final int BEAT_QUIET = 26;
+    /** A run that promises announced checks. */
+    private static final int RUN_WITH_BEATS = 32;
 
     static final int GOT = 1;
     static final int NOT_GOT = 2;
@@ -38,13 +44,18 @@ final class ExploreMessages {
     static final int BEGAN_NOTHING = 7;
 
     private static final int BEGAN = 8;
+    static final int GOOD_WITH_ROOM = 16;
+    static final int NOT_NOW = 17;
     /** What was read in the ledger: the row in the bits that {@link ExploreLedger} keeps it in. */
     private static final int READ = 32;
 
     static final int RUNS = 0;
     static final int IS_CLEAN = 1;
-    static final int IS_FREE = 2;
+    static final int RUNS_WITH_BEATS = 2;
+    /** A mark, or one of {@link #WORDS} in place of the token. */
     static final int MARKS = 3;
+
+    private static final List<String> WORDS = List.of("mark 1", "ask", "beat", "quiet");
 
     /** The most terms of the key, so that all these numbers stay small. */
     static final int TERMS = 7;
@@ -84,13 +95,18 @@ final class ExploreMessages {
             if (!beat.digest().equals(with) && !beat.digest().equals(without)) {
                 throw new IllegalStateException("A digest of something else.");
             }
-            return beat.digest().equals(with) ? BEAT_WITH : BEAT_WITHOUT;
+            return switch (beat.says()) {
+                case NOTHING -> beat.digest().equals(with) ? BEAT_WITH : BEAT_WITHOUT;
+                case BEAT -> BEAT_ANNOUNCED;
+                case QUIET -> BEAT_QUIET;
+            };
         }
         if (request instanceof Request.Clean clean) {
             return CLEAN + (int) clean.terms().get(0).token();
         }
         if (request instanceof Request.Run run) {
-            return RUN + (int) run.terms().get(0).token();
+            return (run.beats() ? RUN_WITH_BEATS : RUN)
+                    + (int) run.terms().get(0).token();
         }
         if (request instanceof Request.Ask) {
             return ASK;
@@ -112,12 +128,20 @@ final class ExploreMessages {
     }
 
     static boolean isRun(int request) {
-        return request >= RUN && request < ASK;
+        return (request >= RUN && request < ASK) || promisesBeats(request);
+    }
+
+    static boolean promisesBeats(int request) {
+        return request >= RUN_WITH_BEATS;
+    }
+
+    static boolean isBeat(int request) {
+        return request == BEAT_WITH || request == BEAT_WITHOUT || request == BEAT_ANNOUNCED || request == BEAT_QUIET;
     }
 
     /** The token of the term that a run or clean is about. */
     static int tokenOf(int request) {
-        return request - (isRun(request) ? RUN : CLEAN);
+        return request & 7;
     }
 
     /** The process that had the term of that token, at the address of the node that is so many after the one that hears. */
@@ -145,6 +169,8 @@ final class ExploreMessages {
             case GOT -> new Reply.Got(Set.copyOf(LOCKS), true, ANY_MARK);
             case NOT_GOT -> new Reply.Got(Set.of(), true, ANY_MARK);
             case GOOD -> new Reply.Checked(true);
+            case GOOD_WITH_ROOM -> new Reply.Checked(true, true);
+            case NOT_NOW -> new Reply.NotNow();
             case BAD -> new Reply.Checked(false);
             case DID -> new Reply.Did(Set.copyOf(LOCKS));
             case DID_NOT -> new Reply.Did(Set.of());
@@ -183,13 +209,21 @@ final class ExploreMessages {
         return switch (number & 3) {
             case RUNS -> "run " + lock + " " + (number >> 5) + " " + leaseMillis + by(number, node);
             case IS_CLEAN -> "clean " + lock + " " + (number >> 5);
-            case IS_FREE -> "free " + lock;
-            default -> isAsk(number) ? "ask" : "mark " + ANY_MARK;
+            case RUNS_WITH_BEATS -> payload(number - RUNS_WITH_BEATS + RUNS, node) + " beats";
+            default -> WORDS.get(number >> 5);
         };
     }
 
     static int ask(int slot) {
         return notification(MARKS, slot, 1);
+    }
+
+    static int beat(int slot) {
+        return notification(MARKS, slot, 2);
+    }
+
+    static int quiet(int slot) {
+        return notification(MARKS, slot, 3);
     }
 
     static boolean isAsk(int number) {
@@ -201,8 +235,8 @@ final class ExploreMessages {
         return switch (number & 3) {
             case RUNS -> "run " + token;
             case IS_CLEAN -> "clean " + token;
-            case IS_FREE -> "free";
-            default -> isAsk(number) ? "ask" : "its mark";
+            case RUNS_WITH_BEATS -> "run " + token + " with beats";
+            default -> token == 0 ? "its mark" : WORDS.get(token);
         };
     }
 
@@ -212,7 +246,9 @@ final class ExploreMessages {
             case READ_LEDGER -> "read";
             case BEGIN -> "begin";
             case UNLOCK -> "unlock";
-            case BEAT_WITHOUT, BEAT_WITH -> "beat";
+            case BEAT_WITHOUT, BEAT_WITH -> "check";
+            case BEAT_ANNOUNCED -> "check with beat";
+            case BEAT_QUIET -> "check with quiet";
             case OPEN -> "open";
             case ASK -> "ask";
             default -> (isRun(number) ? "run " : "clean ") + tokenOf(number);
@@ -223,7 +259,8 @@ final class ExploreMessages {
         return switch (number) {
             case GOT -> "got it";
             case NOT_GOT -> "not got";
-            case GOOD -> "good";
+            case GOOD, GOOD_WITH_ROOM -> "good";
+            case NOT_NOW -> "not now";
             case BAD -> "not good";
             case DID -> "done";
             case DID_NOT -> "not done: no lock";

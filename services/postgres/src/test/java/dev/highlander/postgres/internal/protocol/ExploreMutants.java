@@ -81,6 +81,11 @@ final class ExploreMutants {
                 .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.PROCESS_DIES);
         add(all, 8, "takes the death of an earlier holder for that of the last", certificates);
         add(all, 8, "takes the death of whoever was at an address for that of who is there now", certificates);
+        ExploreConfig beats = ExploreConfig.of(2, 2, 1, 2, Way.AFTER_A_CLEAN_RELEASE, Way.ANNOUNCED_CHECKS);
+        add(all, 10, "counts from run, whatever beat came since", beats);
+        ExploreConfig crowded = ExploreConfig.of(2, 2, 2, 2, Way.AFTER_A_CLEAN_RELEASE, Way.ANNOUNCED_CHECKS)
+                .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.NO_ROOM_TO_ANNOUNCE);
+        add(all, 10, "stops announcing without quiet", crowded);
         return all;
     }
 

@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,8 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ExploreMutantsTest {
     /** The rules of Postgres in {@code proof/spec} that are explored. */
-    private static final List<Integer> RULES =
-            IntStream.rangeClosed(1, 8).boxed().toList();
+    private static final List<Integer> RULES = List.of(1, 2, 3, 4, 5, 6, 7, 8, 10);
 
     static Collection<ExploreMutants.Mutant> oneOfEachRule() {
         Map<Integer, ExploreMutants.Mutant> first = new TreeMap<>();

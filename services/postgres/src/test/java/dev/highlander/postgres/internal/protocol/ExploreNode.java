@@ -56,6 +56,7 @@ final class ExploreNode implements ExploreSingleton.Outside {
         SETTLE_CUT_SHORT,
         STARTED_WITH_CERTIFICATE,
         STARTED_AFTER_SETTLE,
+        SETTLE_COUNTED_FROM_AN_ANNOUNCEMENT,
         STARTED_AGAIN_IN_PLACE,
         START_REFUSED_FOR_LACK_OF_TIME,
         LOST_WHILE_SETTLING,
@@ -125,6 +126,9 @@ final class ExploreNode implements ExploreSingleton.Outside {
         this.protocol = config.options().protocol().make(lease, LEASE_LOCK, () -> 0);
         if (config.ways().contains(ExploreConfig.Way.CERTIFICATES)) {
             protocol.announcing(() -> ExploreMessages.OWN);
+        }
+        if (config.ways().contains(ExploreConfig.Way.ANNOUNCED_CHECKS)) {
+            protocol.announcingBeats();
         }
         this.conversation = new Conversation(lease, time, protocol, this::execute, () -> {});
         this.singleton = new ExploreSingleton(lease, lease.nanos() / 10, 1, time::nanos, this);
@@ -328,6 +332,10 @@ final class ExploreNode implements ExploreSingleton.Outside {
             boolean evidence = !certificate && granted.startNotBefore() <= time.nanos();
             say("is told of its grant, "
                     + (evidence ? "with evidence" : certificate ? "with a certificate" : "and settles"));
+            long left = granted.startNotBefore() - time.nanos();
+            if (left > 0 && left < lease.settle()) {
+                seen.add(Seen.SETTLE_COUNTED_FROM_AN_ANNOUNCEMENT);
+            }
             hold = new ExploreHold(granted, ExploreNode.this, evidence, certificate);
             latest = hold;
             to.granted(hold);

@@ -16,6 +16,8 @@ abstract class ExploreState {
     static final long KEEPS = 2;
     /** The process that had it is dead. */
     static final long ORPHANED = 4;
+    /** Its checks find no room for announcements. */
+    static final long CROWDED = 8;
     /** The request on its way up. */
     static final int UP = 8;
     /** The reply on its way down. */

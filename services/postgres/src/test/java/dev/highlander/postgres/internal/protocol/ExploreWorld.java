@@ -51,6 +51,8 @@ final class ExploreWorld extends ExploreState {
         LOSE(Fault.NODE_LOSES_ITS_SESSION),
         PROMOTE(Fault.PROMOTION),
         TICK_AND_LATE(Fault.REPLY_TO_A_CHECK_IS_LATE),
+        TICK_AND_CROWDED(Fault.NO_ROOM_TO_ANNOUNCE),
+        TICK_AND_FULL(Fault.ANNOUNCEMENT_FAILS),
         FREEZE(Fault.FREEZE),
         DIE(Fault.PROCESS_DIES),
         QUIT(Fault.CHILD_IS_DONE),
@@ -90,11 +92,13 @@ final class ExploreWorld extends ExploreState {
     private final boolean strangers;
     private final boolean certificates;
     private final boolean closesEarly;
+    private final boolean announces;
 
     // Of the present move.
     private String violation;
     private int seen;
     private int late = -1;
+    private Move present;
     private List<String> tracing;
     private boolean takeover;
 
@@ -108,6 +112,7 @@ final class ExploreWorld extends ExploreState {
         this.ledger = config.ways().contains(Way.LEDGER);
         this.strangers = config.ways().contains(Way.STRANGERS);
         this.certificates = config.ways().contains(Way.CERTIFICATES);
+        this.announces = config.ways().contains(Way.ANNOUNCED_CHECKS);
         SimLifelines.Listening listening = config.options().protocol().listening();
         this.closesEarly = listening != null && listening.flaw() == SimLifelines.Flaw.CLOSED_BEFORE_THE_CHILD;
         if (certificates && (config.terms() > 3 || ledger)) {
@@ -185,7 +190,8 @@ final class ExploreWorld extends ExploreState {
             if (isAlive(slot)) {
                 int request = get(slotWord(slot), UP);
                 boolean tries = request == ExploreMessages.TRY;
-                boolean stutters = tries && !slow && !certificates && owner() >= 0 && owner() != slot;
+                // A node hears nothing while it waits for a reply. In some ways it matters when it hears.
+                boolean stutters = tries && !slow && !certificates && !announces && owner() >= 0 && owner() != slot;
                 boolean oneMore = request == ExploreMessages.BEGIN || tries;
                 if (request != 0 && !stutters && !(oneMore && get(global, TOKEN) == config.terms())) {
                     go(Move.EXECUTE, slot, from, next);
@@ -207,6 +213,11 @@ final class ExploreWorld extends ExploreState {
         }
         if (!pressing) {
             go(Move.TICK, 0, from, next);
+            s = from;
+            if (announces && owner() >= 0) {
+                go(Move.TICK_AND_CROWDED, 0, from, next);
+                go(Move.TICK_AND_FULL, 0, from, next);
+            }
             for (int node = 0; node < nodes; node++) {
                 s = from;
                 if (owner() >= 0 && owner() == current(node) && !isFrozen(node)) {
@@ -293,6 +304,7 @@ final class ExploreWorld extends ExploreState {
         violation = null;
         seen = 0;
         takeover = false;
+        present = move;
         late = -1;
         if (move.fault != null) {
             set(global, FAULTS, get(global, FAULTS) - 1);
@@ -346,8 +358,11 @@ final class ExploreWorld extends ExploreState {
             case EXECUTE -> execute(who);
             case END, END_ABANDONED -> end(who);
             case DROP -> set(global, OWNER, 0);
-            case TICK, TICK_AND_LATE -> {
-                late = move == Move.TICK ? -1 : who;
+            case TICK, TICK_AND_LATE, TICK_AND_CROWDED, TICK_AND_FULL -> {
+                late = move == Move.TICK_AND_LATE ? who : -1;
+                if (move == Move.TICK_AND_CROWDED) {
+                    s[slotWord(owner())] |= CROWDED;
+                }
                 for (int node = 0; node < nodes; node++) {
                     if (isUp(node)) {
                         local(node, ExploreTable.event(isFrozen(node) ? Kind.TIME_PASSES_FROZEN : Kind.TIME_PASSES, 0));
@@ -474,7 +489,7 @@ final class ExploreWorld extends ExploreState {
             return false;
         }
         int request = get(slotWord(slot), UP);
-        boolean beats = request == ExploreMessages.BEAT_WITH || request == ExploreMessages.BEAT_WITHOUT;
+        boolean beats = ExploreMessages.isBeat(request);
         boolean atOnce = beats
                 || request == ExploreMessages.READ_LEDGER
                 || request == ExploreMessages.UNLOCK
@@ -546,7 +561,9 @@ final class ExploreWorld extends ExploreState {
                 if (certificates) {
                     says(token, slot);
                 }
-                tell(ExploreMessages.notification(ExploreMessages.RUNS, slot, token));
+                int kind =
+                        ExploreMessages.promisesBeats(request) ? ExploreMessages.RUNS_WITH_BEATS : ExploreMessages.RUNS;
+                tell(ExploreMessages.notification(kind, slot, token));
             }
             answer(slot, done ? ExploreMessages.DID : ExploreMessages.DID_NOT, true);
         } else if (ExploreMessages.isClean(request)) {
@@ -561,9 +578,22 @@ final class ExploreWorld extends ExploreState {
             }
             answer(slot, done ? ExploreMessages.DID : ExploreMessages.DID_NOT, true);
         } else {
-            boolean good = holds == (request == ExploreMessages.BEAT_WITH);
-            answer(slot, good ? ExploreMessages.GOOD : ExploreMessages.BAD, false);
+            check(slot, request, holds);
         }
+    }
+
+    private void check(int slot, int request, boolean holds) {
+        boolean says = request == ExploreMessages.BEAT_ANNOUNCED || request == ExploreMessages.BEAT_QUIET;
+        if (says && present == Move.TICK_AND_FULL) {
+            answer(slot, ExploreMessages.NOT_NOW, false);
+            return;
+        }
+        if (says) {
+            tell(request == ExploreMessages.BEAT_QUIET ? ExploreMessages.quiet(slot) : ExploreMessages.beat(slot));
+        }
+        boolean hasRoom = announces && (s[slotWord(slot)] & CROWDED) == 0;
+        int good = hasRoom ? ExploreMessages.GOOD_WITH_ROOM : ExploreMessages.GOOD;
+        answer(slot, holds == (request != ExploreMessages.BEAT_WITHOUT) ? good : ExploreMessages.BAD, false);
     }
 
     private void begin(int slot) {
@@ -669,6 +699,14 @@ final class ExploreWorld extends ExploreState {
                 return; // its own says nothing to it, and one is as good as two
             }
         }
+        int sender = notification >> 2 & 7;
+        if (notification == ExploreMessages.beat(sender) && waiting > kept) {
+            int last = (int) (s[word] >>> 8 * (waiting - 1)) & 0xFF;
+            if (last == notification
+                    || last == ExploreMessages.notification(ExploreMessages.RUNS_WITH_BEATS, sender, last >> 5)) {
+                return; // both would be heard at the same moment
+            }
+        }
         if (waiting == 8) {
             throw new IllegalStateException("More than 8 notifications wait for a session: allow for more.");
         }
@@ -677,7 +715,7 @@ final class ExploreWorld extends ExploreState {
 
     private void end(int slot) {
         int word = slotWord(slot);
-        s[word] &= ~(ALIVE | KEEPS);
+        s[word] &= ~(ALIVE | KEEPS | CROWDED);
         set(word, UP, 0);
         if (owner() == slot) {
             set(global, OWNER, 0);
@@ -747,6 +785,8 @@ final class ExploreWorld extends ExploreState {
             case RECEIVE -> lines.add("server: its standby receives what was written");
             case PROMOTE -> lines.add("! server: a standby takes over, without what it has not received");
             case TICK_AND_LATE -> lines.add("! the reply to the check of " + name(who) + " is late");
+            case TICK_AND_CROWDED -> lines.add("! the holder's checks find no room for announcements");
+            case TICK_AND_FULL -> lines.add("! the server can't send the message of the holder's next check");
             case REPLY -> {
                 int slot = current(who);
                 lines.add(name(who) + ": gets the reply: " + ExploreMessages.replyText(get(slotWord(slot), REPLY)));

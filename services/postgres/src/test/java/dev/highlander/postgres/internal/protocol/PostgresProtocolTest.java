@@ -733,11 +733,11 @@ class PostgresProtocolTest {
     @Test
     void an_answer_to_another_question_is_a_bug_and_says_so() {
         List<Request> requests = List.of(
-                new Request.Beat(""),
+                new Request.Beat("", Request.Says.NOTHING),
                 new Request.Open(),
                 new Request.Try(List.of(KEY)),
                 new Request.Begin(List.of(KEY), 0),
-                new Request.Run(List.of(new Request.Term(KEY, 1)), null),
+                new Request.Run(List.of(new Request.Term(KEY, 1)), null, false),
                 new Request.Clean(List.of(new Request.Term(KEY, 1))),
                 new Request.Unlock(List.of(KEY)));
         Map<Class<? extends Reply>, Reply> replies = Map.of(

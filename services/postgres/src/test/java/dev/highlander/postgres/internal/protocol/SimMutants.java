@@ -32,6 +32,7 @@ final class SimMutants {
         ofTheSession(all);
         ofTheCore(all);
         SimLedgerMutants.addTo(all);
+        SimBeatMutants.addTo(all);
         return all;
     }
 
@@ -254,7 +255,7 @@ final class SimMutants {
         void reply(Request request, Reply reply, Sent sent, long now) {
             super.reply(request, reply, sent, now);
             if (!(request instanceof Request.Beat)) {
-                super.reply(new Request.Beat(""), new Reply.Checked(true), sent, now);
+                super.reply(new Request.Beat("", Request.Says.NOTHING), new Reply.Checked(true), sent, now);
             }
         }
     }
@@ -349,7 +350,7 @@ final class SimMutants {
         void reply(Request request, Reply reply, Sent sent, long now) {
             if (request instanceof Request.Try attempt && held.containsAll(attempt.locks())) {
                 boolean good = reply instanceof Reply.Got got && got.locks().containsAll(attempt.locks());
-                super.reply(new Request.Beat(""), new Reply.Checked(good), sent, now);
+                super.reply(new Request.Beat("", Request.Says.NOTHING), new Reply.Checked(good), sent, now);
                 return;
             }
             if (reply instanceof Reply.Got got) {

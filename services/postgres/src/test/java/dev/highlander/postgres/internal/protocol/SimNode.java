@@ -140,6 +140,11 @@ final class SimNode {
         boolean stranger = makes(Mistake.LETS_A_NODE_IN_THAT_KEEPS_NO_LEDGER) && name.equals("node-1");
         SimMember member = stranger ? keeping.stranger(name) : keeping.member(name, world.now());
         protocol = options.protocol().make(lease, member.leaseLock(), process.chance()::uniform);
+        if (options.announces()
+                && !(options.has("quiet")
+                        && world.chances("quiet " + name, runs).chance(0.3))) {
+            protocol.announcingBeats();
+        }
         talk = new SimTalk(world, weather, server, this, process, time, member, protocol, this::asking);
         if (lifelines != null) {
             Announcement announcement = lifelines.listen(this, process);

@@ -17,6 +17,7 @@ import java.util.function.DoubleSupplier;
  * @param worst whether it is always the worst weather: see {@link #grim}
  * @param aim what all planned faults are; null for faults of all kinds at all moments
  * @param kept whether the nodes keep a ledger
+ * @param announces whether most processes announce their checks. The others are quiet, as those of earlier versions are
  * @param only all that goes wrong, by name; null for everything that chance comes up with
  */
 record SimOptions(
@@ -29,6 +30,7 @@ record SimOptions(
         boolean worst,
         Aim aim,
         SimKeeping.Kept kept,
+        boolean announces,
         Set<String> only) {
     /** A kind of fault, and the moment that it waits for. */
     record Aim(SimFault.Kind kind, SimFault.Moment moment) {}
@@ -93,11 +95,12 @@ record SimOptions(
                 false,
                 null,
                 SimKeeping.Kept.BY_SEED,
+                false,
                 null);
     }
 
     SimOptions protocol(Protocols other) {
-        return new SimOptions(other, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, only);
+        return new SimOptions(other, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, only);
     }
 
     /** All nodes share {@code rules}, so they must have no state. */
@@ -106,45 +109,59 @@ record SimOptions(
     }
 
     SimOptions drift(double rate) {
-        return new SimOptions(protocol, rate, whenStuck, guarded, mistake, beyond, worst, aim, kept, only);
+        return new SimOptions(protocol, rate, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, only);
     }
 
     SimOptions whenStuck(WhenStuck what) {
-        return new SimOptions(protocol, drift, what, guarded, mistake, beyond, worst, aim, kept, only);
+        return new SimOptions(protocol, drift, what, guarded, mistake, beyond, worst, aim, kept, announces, only);
     }
 
     SimOptions unguarded() {
-        return new SimOptions(protocol, drift, whenStuck, false, mistake, beyond, worst, aim, kept, only);
+        return new SimOptions(protocol, drift, whenStuck, false, mistake, beyond, worst, aim, kept, announces, only);
     }
 
     SimOptions mistake(Mistake which) {
-        return new SimOptions(protocol, drift, whenStuck, guarded, which, beyond, worst, aim, kept, only);
+        return new SimOptions(protocol, drift, whenStuck, guarded, which, beyond, worst, aim, kept, announces, only);
     }
 
     SimOptions beyond(Beyond which) {
-        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, which, worst, aim, kept, only);
+        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, which, worst, aim, kept, announces, only);
     }
 
     /** In the worst weather: sessions end right after a check, nobody is told, children hang on, and tries are slow. */
     SimOptions grim() {
-        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, beyond, true, aim, kept, only);
+        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, beyond, true, aim, kept, announces, only);
     }
 
     /** With no planned faults but of that kind, soon after that moment. */
     SimOptions aim(SimFault.Kind kind, SimFault.Moment moment) {
         return new SimOptions(
-                protocol, drift, whenStuck, guarded, mistake, beyond, worst, new Aim(kind, moment), kept, only);
+                protocol,
+                drift,
+                whenStuck,
+                guarded,
+                mistake,
+                beyond,
+                worst,
+                new Aim(kind, moment),
+                kept,
+                announces,
+                only);
     }
 
     /** Whether the nodes keep a ledger; in some runs unless this says something else. */
     SimOptions kept(SimKeeping.Kept when) {
-        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, when, only);
+        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, when, announces, only);
+    }
+
+    SimOptions announcing() {
+        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, true, only);
     }
 
     /** With nothing going wrong but what has these names. */
     SimOptions only(Set<String> names) {
         return new SimOptions(
-                protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, Set.copyOf(names));
+                protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, Set.copyOf(names));
     }
 
     /** Whether what has this name may go wrong. */

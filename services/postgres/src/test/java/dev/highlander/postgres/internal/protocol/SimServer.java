@@ -1,6 +1,5 @@
 package dev.highlander.postgres.internal.protocol;
 
-import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.SimOptions.Beyond;
@@ -32,6 +31,13 @@ final class SimServer {
     static final Namespace NAMESPACE = Namespace.DEFAULT;
 
     private static final LedgerTable TABLE = new LedgerTable("sim", "ledger");
+
+    /** With less room, a check says that there is none. */
+    private static final double CROWDED = 0.3;
+    /** With less room, a check can't send its message. */
+    private static final double FULL = 0.1;
+    /** The part of the world's chances that decides the room. The lower ones belong to nodes. */
+    private static final int ROOM = 100;
 
     /** Who looks on. */
     interface Watcher {
@@ -165,7 +171,7 @@ final class SimServer {
             }
             Mishap worse = watcher.executed(this, request);
             next = Mishap.NONE;
-            boolean told = !(request instanceof Request.Beat)
+            boolean told = !(request instanceof Request.Beat beat && beat.says() == Request.Says.NOTHING)
                     && !(reply instanceof Reply.Got got && got.locks().isEmpty());
             toNode.accept(SimPacket.reply(
                     told ? takeUndelivered() : List.of(), reply, worse == Mishap.NONE ? mishap : worse, asked));
@@ -209,7 +215,7 @@ final class SimServer {
                 return new Reply.Checked(true);
             }
             if (request instanceof Request.Beat beat) {
-                return new Reply.Checked(beat.digest().equals(digest()));
+                return check(beat);
             }
             if (request instanceof Request.Open) {
                 home.ledger.open(written());
@@ -220,9 +226,7 @@ final class SimServer {
                 for (Request.Term term : run.terms()) {
                     if (holds(term.lock()) || !options.guarded()) {
                         watcher.announced(this, term.lock());
-                        commit("run " + term.lock().wire() + " " + term.token() + " "
-                                + member.lease().length().toMillis()
-                                + (run.by() == null ? "" : " " + AnnouncementFormat.wire(run.by())));
+                        commit("run " + term.lock().wire() + " " + term.token() + " " + run.words(member.lease()));
                         did.add(term.lock());
                     }
                 }
@@ -249,6 +253,17 @@ final class SimServer {
                 commit("free " + lock.wire());
             }
             return new Reply.Did(did);
+        }
+
+        private Reply check(Request.Beat beat) {
+            double room = room();
+            if (beat.says() != Request.Says.NOTHING) {
+                if (room < FULL) {
+                    return new Reply.NotNow();
+                }
+                commit(beat.says().payload);
+            }
+            return new Reply.Checked(beat.digest().equals(digest()), room >= CROWDED);
         }
 
         private Reply begin(Request.Begin begin) {
@@ -463,6 +478,11 @@ final class SimServer {
                 }
             });
         }
+    }
+
+    /** The room for announcements, from 0 to 1. It changes at once, and stays the same for a while. */
+    private double room() {
+        return weather.isFair() || !options.has("crowded") ? 1 : world.once(ROOM, world.now() / (2 * lease.nanos()));
     }
 
     private long clock() {

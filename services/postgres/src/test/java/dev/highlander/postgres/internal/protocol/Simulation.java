@@ -39,6 +39,8 @@ final class Simulation {
         TRAITS.put("twice", "a process may want a key twice");
         TRAITS.put("key-2", "there may be a second key");
         TRAITS.put("ledger", "the nodes may keep a ledger");
+        TRAITS.put("quiet", "some processes do not announce their checks");
+        TRAITS.put("crowded", "the server may have no room for announcements");
         TRAITS.put("leases", "nodes that keep a ledger may have different leases");
     }
 

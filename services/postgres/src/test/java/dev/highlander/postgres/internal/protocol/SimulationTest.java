@@ -26,6 +26,7 @@ class SimulationTest {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final long FIRST = Long.getLong("sim.first", 0);
     private static final long SEEDS = Long.getLong("sim.seeds", 1_500);
+    private static final SimOptions OPTIONS = SimOptions.real().announcing();
 
     @Test
     void never_two_run_whatever_goes_wrong_and_one_runs_soon_after() {
@@ -42,9 +43,9 @@ class SimulationTest {
         assumeTrue(System.getProperty("sim.seed") == null, "one seed is shown instead");
         SimTotals totals = new SimTotals();
         for (long seed = first; seed < first + seeds; seed++) {
-            Simulation.Outcome outcome = Simulation.run(seed, SimOptions.real(), totals.cells());
+            Simulation.Outcome outcome = Simulation.run(seed, OPTIONS, totals.cells());
             if (outcome.violation() != null) {
-                fail(SimShrinker.shrink(seed, SimOptions.real()).account());
+                fail(SimShrinker.shrink(seed, OPTIONS).account());
             }
             totals.add(outcome);
         }
@@ -67,9 +68,7 @@ class SimulationTest {
         Long seed = Long.getLong("sim.seed");
         assumeTrue(seed != null, "with -Dsim.seed=N");
         String only = System.getProperty("sim.only");
-        SimOptions options = only == null
-                ? SimOptions.real()
-                : SimOptions.real().only(new HashSet<>(Arrays.asList(only.split(",", -1))));
+        SimOptions options = only == null ? OPTIONS : OPTIONS.only(new HashSet<>(Arrays.asList(only.split(",", -1))));
         Simulation.Outcome outcome = Simulation.trace(seed, options);
         System.out.println(String.join("\n", outcome.timeline()));
         if (outcome.violation() != null) {
@@ -80,15 +79,14 @@ class SimulationTest {
     @Test
     void one_seed_decides_everything() {
         for (long seed = 0; seed < 20; seed++) {
-            Simulation.Outcome one = Simulation.trace(seed, SimOptions.real());
-            Simulation.Outcome other = Simulation.trace(seed, SimOptions.real());
+            Simulation.Outcome one = Simulation.trace(seed, OPTIONS);
+            Simulation.Outcome other = Simulation.trace(seed, OPTIONS);
 
             assertThat(other).isEqualTo(one);
-            assertThat(Simulation.run(seed, SimOptions.real()).events())
+            assertThat(Simulation.run(seed, OPTIONS).events())
                     .as("a look at it changes nothing")
                     .isEqualTo(one.events());
-            assertThat(Simulation.trace(
-                                    seed, SimOptions.real().only(one.struck().keySet()))
+            assertThat(Simulation.trace(seed, OPTIONS.only(one.struck().keySet()))
                             .timeline())
                     .as("what went wrong is known by name")
                     .isEqualTo(one.timeline());

@@ -73,7 +73,8 @@ class SoakTest {
             long first = nextSeed.getAndAdd(BLOCK);
             long before = totals.events();
             for (long seed = first; seed < first + BLOCK; seed++) {
-                Simulation.Outcome outcome = Simulation.run(seed, SimOptions.real(), totals.cells());
+                Simulation.Outcome outcome =
+                        Simulation.run(seed, SimOptions.real().announcing(), totals.cells());
                 totals.add(outcome);
                 if (outcome.violation() != null) {
                     keep(violations, seed);
@@ -93,7 +94,8 @@ class SoakTest {
     private static void keep(List<String> violations, long seed) {
         synchronized (violations) {
             if (violations.size() < 3) {
-                violations.add(SimShrinker.shrink(seed, SimOptions.real()).account());
+                violations.add(
+                        SimShrinker.shrink(seed, SimOptions.real().announcing()).account());
             }
         }
     }

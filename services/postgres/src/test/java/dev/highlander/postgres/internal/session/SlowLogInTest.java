@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Nodes;
+import dev.highlander.postgres.internal.protocol.LogInLimit;
 import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
