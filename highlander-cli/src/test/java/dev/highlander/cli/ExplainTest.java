@@ -69,15 +69,16 @@ class ExplainTest {
                 .contains("It is stopped\n      its copy: told to stop; killed after 2 s\n      the next one: at once")
                 .contains("Its process is killed\n      its copy: killed by the guard\n      the next one: 5.3 s")
                 .contains("its copy: killed by the guard within 2.7 s of the last check\n"
-                        + "      the next one: 9.2 s after the last check")
+                        + "      the next one: 5.4 s after the last check, if that was announced; else 9.2 s\n")
                 .contains(
                         "It is cut off from the database\n      its copy: told to stop within 1.8 s of the last check,"
-                                + " killed after 900 ms, dead within 3 s\n      the next one: 9.2 s after the last check")
+                                + " killed after 900 ms, dead within 3 s\n      the next one: 5.4 s after the last check")
                 .contains(
                         "its copy: told to stop at once, killed after 900 ms\n      the next one: 5.3 s after the database"
                                 + " can be reached again")
                 .contains("1 connection for each 'highlander run'")
                 .contains("1.7 statements a second of the node that runs it, 1.7 of one that stands by")
+                .contains("A notification that announces each check", "at most 10 nodes")
                 .contains("Up to 5 s from SIGTERM")
                 .contains("Clock rates within 10 %");
     }
@@ -106,8 +107,18 @@ class ExplainTest {
         assertThat(takeover.get("partitionMillis").asLong()).isEqualTo(27_000);
         assertThat(takeover.get("restartMillis").asLong()).isEqualTo(14_000);
         assertThat(takeover.get("promotionMillis").asLong()).isEqualTo(14_000);
+        assertThat(root.get("announcedSilenceMillis").asLong()).isEqualTo(14_500);
         assertThat(root.get("cost").get("connections").asInt()).isEqualTo(1);
         assertThat(root.get("found").isNull()).isTrue();
+    }
+
+    @Test
+    void quiet_heartbeats_leave_only_the_longer_takeover_and_are_refused_elsewhere() {
+        assertThat(run("--quiet-heartbeats")).isZero();
+        assertThat(out()).contains("the next one: 27 s after the last check\n").doesNotContain("announce");
+
+        assertThat(run("--quiet-heartbeats", "--local")).isEqualTo(64);
+        assertThat(err()).contains("--quiet-heartbeats has no meaning with --local");
     }
 
     @Test
@@ -271,7 +282,7 @@ class ExplainTest {
             assertThat(run("--ledger", "--connect", "--lease", "2s")).as(err()).isZero();
             assertThat(out())
                     .contains("Lease 2 s (other nodes: up to 4 s, says the ledger)")
-                    .contains("the next one: 11.7 s after the last check")
+                    .contains("the next one: 6.7 s after the last check, if that was announced; else 11.7 s")
                     .contains("the ledger tells it to a node that was not connected then")
                     .contains("The ledger on all nodes of the namespace; a node without it is refused.");
             assertThat(run("--ledger", "--connect", "--lease", "2s", "--takeover-within", "8s"))

@@ -52,6 +52,7 @@ class SettingsTest {
             Map.entry("secret-file", List.of("null", "/a", "/b")),
             Map.entry("secret", List.of("null", "a", "b")),
             Map.entry("job-records", List.of("false", "true", "false")),
+            Map.entry("quiet-heartbeats", List.of("false", "true", "false")),
             Map.entry("stored-requests-only", List.of("false", "true", "false")),
             Map.entry("if-free", List.of("false", "true", "false")),
             Map.entry("on-change", List.of("null", "a", "b")),

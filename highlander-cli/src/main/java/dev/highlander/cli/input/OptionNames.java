@@ -55,6 +55,7 @@ public final class OptionNames {
             "pod-label",
             "postgres",
             "quiet",
+            "quiet-heartbeats",
             "quorum",
             "ready-timeout",
             "ready-when",

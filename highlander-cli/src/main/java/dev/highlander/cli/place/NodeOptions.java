@@ -22,8 +22,8 @@ public final class NodeOptions {
             paramLabel = "TIME",
             order = 21,
             description = "How long a confirmed check of the key is trusted. All nodes need the same lease, except with"
-                    + " --ledger or --jdbc. After a crash, another node starts within about 2.5 leases, or 1.6 with"
-                    + " --jdbc. Default: 10s.")
+                    + " --ledger or --jdbc. After a failure, another node usually starts within about 1.5 leases."
+                    + " Default: 10s.")
     private @Nullable Lease lease;
 
     @Option(
@@ -45,6 +45,14 @@ public final class NodeOptions {
                     "Store the records of jobs in the table highlander_jobs of Postgres, without a ledger. Other nodes"
                             + " need not have this option.")
     private boolean jobRecords;
+
+    @Option(
+            names = "--quiet-heartbeats",
+            order = 22,
+            description =
+                    "On Postgres, send no notification with each check. A takeover after a freeze or a cut then takes"
+                            + " about a lease longer. Other nodes need not have this option.")
+    private boolean quietHeartbeats;
 
     @Option(
             names = "--connect-timeout",
@@ -86,6 +94,10 @@ public final class NodeOptions {
     /** Implies {@code --job-records}. */
     public void needJobRecords() {
         jobRecords = true;
+    }
+
+    boolean quietHeartbeats() {
+        return quietHeartbeats;
     }
 
     public boolean keepsLedger() {

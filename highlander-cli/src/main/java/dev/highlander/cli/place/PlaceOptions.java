@@ -189,13 +189,17 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     /**
-     * Refuses {@code --ledger} with a lock service other than Postgres, and {@code --job-records} with a peer cluster,
+     * Refuses the options of Postgres with another lock service, and {@code --job-records} with a peer cluster,
      * unless the option that chose the lock service has higher precedence.
      */
     public void refuseLedger(NodeOptions how) {
         if (how.keepsLedger() && !is("postgres") && !settings.outranks(chosen(), "ledger")) {
             throw FailedException.usage(
                     "--ledger has no meaning with " + shown() + ": the ledger is a table of --postgres. Leave it out.");
+        }
+        if (how.quietHeartbeats() && !is("postgres") && !settings.outranks(chosen(), "quiet-heartbeats")) {
+            throw FailedException.usage("--quiet-heartbeats has no meaning with " + shown()
+                    + ": only --postgres announces heartbeats. Leave it out.");
         }
         if (how.asksForJobRecords() && is("cluster") && !settings.outranks(chosen(), "job-records")) {
             throw FailedException.usage(
@@ -287,7 +291,8 @@ public final class PlaceOptions implements Settings.Aware {
         if (!is("postgres")) {
             return given;
         }
-        return how.ledger().addTo(how.asksForJobRecords() ? given.set("job-records", "true") : given);
+        LockSettings all = how.quietHeartbeats() ? given.set("quiet-heartbeats", "true") : given;
+        return how.ledger().addTo(how.asksForJobRecords() ? all.set("job-records", "true") : all);
     }
 
     private void refuseTwo() {

@@ -1,9 +1,11 @@
 package dev.highlander.spring.internal.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.ClusterSingleton;
@@ -18,6 +20,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,6 +125,38 @@ class UrlTest {
                 .run(context -> assertThat(
                                 context.getBean(Locks.class).jobRecords().absence())
                         .isEmpty());
+    }
+
+    /** A node that may announce keeps two spare locks, which it takes with its first check. */
+    @Test
+    void postgres_has_quiet_heartbeats_on_request() {
+        assertSpareLocks(false, 2);
+        assertSpareLocks(true, 0);
+    }
+
+    private void assertSpareLocks(boolean quiet, int spareLocks) {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+
+        application(server.url(database), "highlander.postgres.quiet-heartbeats=" + quiet)
+                .run(context -> {
+                    await().atMost(Duration.ofMinutes(2))
+                            .ignoreExceptions()
+                            .until(() -> context.getBean(Locks.class)
+                                    .holder(Key.of("any"))
+                                    .toCompletableFuture()
+                                    .get()
+                                    .isEmpty());
+                    try (Connection admin = server.connect(database);
+                            ResultSet row = admin.createStatement()
+                                    .executeQuery(
+                                            "select count(*) from pg_locks l join pg_database d on d.oid = l.database"
+                                                    + " where datname = current_database() and locktype = 'advisory'"
+                                                    + " and mode = 'ShareLock' and objsubid = 1")) {
+                        row.next();
+                        assertThat(row.getInt(1)).isEqualTo(spareLocks);
+                    }
+                });
     }
 
     @Test

@@ -289,6 +289,8 @@ public final class LocksFactory {
         return new PostgresService(
                 properties.postgres(),
                 jobRecords,
+                binder.bind("highlander.postgres.quiet-heartbeats", Boolean.class)
+                        .orElse(false),
                 lockProperties.application(),
                 lockProperties.lease().orElse(Lease.DEFAULT),
                 lockProperties.namespace(),

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresService {
     private final HighlanderProperties.Postgres settings;
     private final boolean jobRecords;
+    private final boolean quietHeartbeats;
     private final @Nullable String application;
     private final Lease lease;
     private final Namespace namespace;
@@ -27,12 +28,14 @@ public final class PostgresService {
     PostgresService(
             HighlanderProperties.Postgres settings,
             boolean jobRecords,
+            boolean quietHeartbeats,
             @Nullable String application,
             Lease lease,
             Namespace namespace,
             Node node) {
         this.settings = settings;
         this.jobRecords = jobRecords;
+        this.quietHeartbeats = quietHeartbeats;
         this.application = application;
         this.lease = lease;
         this.namespace = namespace;
@@ -81,6 +84,9 @@ public final class PostgresService {
                 .jobRecordsHint("Set highlander.postgres.job-records=true.");
         if (jobRecords) {
             builder = builder.jobRecords();
+        }
+        if (quietHeartbeats) {
+            builder = builder.quietHeartbeats();
         }
         if (application != null && !application.isBlank()) {
             builder = builder.application(application);
