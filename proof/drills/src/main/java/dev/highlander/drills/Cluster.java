@@ -60,8 +60,20 @@ public final class Cluster implements AutoCloseable {
      * @param lease of the locks
      * @param directory where the logs go
      * @param ledger whether the nodes keep the ledger
+     * @param released the jar of an earlier version, which the first node and its replacements run
      */
-    public record Setup(Class<?> main, NodeArguments.Mode mode, Lease lease, Path directory, boolean ledger) {
+    public record Setup(
+            Class<?> main,
+            NodeArguments.Mode mode,
+            Lease lease,
+            Path directory,
+            boolean ledger,
+            Optional<Path> released) {
+        /** With all nodes of this version. */
+        public Setup(Class<?> main, NodeArguments.Mode mode, Lease lease, Path directory, boolean ledger) {
+            this(main, mode, lease, directory, ledger, Optional.empty());
+        }
+
         /** Without a ledger. */
         public Setup(Class<?> main, NodeArguments.Mode mode, Lease lease, Path directory) {
             this(main, mode, lease, directory, false);
@@ -105,17 +117,19 @@ public final class Cluster implements AutoCloseable {
     }
 
     private NodeProcess start(String name, List<SilentProxy> wires) {
-        NodeProcess node = NodeProcess.start(
-                setup.main,
-                new NodeArguments(
-                        name,
-                        site.url(wires.stream().map(SilentProxy::port).toList()),
-                        setup.directory.resolve(name + ".log"),
-                        setup.lease,
-                        1,
-                        setup.mode == NodeArguments.Mode.COMMAND ? COMMAND_PERIOD : Body.PERIOD / 1_000_000,
-                        setup.mode,
-                        setup.ledger));
+        NodeArguments arguments = new NodeArguments(
+                name,
+                site.url(wires.stream().map(SilentProxy::port).toList()),
+                setup.directory.resolve(name + ".log"),
+                setup.lease,
+                1,
+                setup.mode == NodeArguments.Mode.COMMAND ? COMMAND_PERIOD : Body.PERIOD / 1_000_000,
+                setup.mode,
+                setup.ledger);
+        NodeProcess node = setup.released.isPresent() && name.startsWith("node-1")
+                ? NodeProcess.start(
+                        name, arguments.log(), JavaCommand.on(setup.released.get(), setup.main, arguments.words()))
+                : NodeProcess.start(setup.main, arguments);
         if (closed) { // by a shutdown hook, meanwhile
             node.close();
         }

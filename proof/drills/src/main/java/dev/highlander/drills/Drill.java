@@ -129,7 +129,7 @@ public final class Drill {
                 aftermath();
             }
             case FORGED_DEATH -> forgeDeath(victim, at);
-            case SILENCE -> cutOff(fault, victim, true, true, at);
+            case SILENCE, SEVERED -> cutOff(fault, victim, true, true, at);
             case SILENCE_TO_SERVER -> cutOff(fault, victim, true, false, at);
             case SILENCE_FROM_SERVER -> cutOff(fault, victim, false, true, at);
             case DELETE_KEY, DELETE_RUN, DELETE_ALL, EDIT_KEY, EDIT_RUN, EDIT_ALL, FLUSH, OLD_DUMP ->
@@ -169,6 +169,9 @@ public final class Drill {
         List<SilentProxy> wires = cluster.wires(victim);
         wires.forEach(wire -> wire.silence(toServer, fromServer));
         try {
+            if (fault == Fault.SEVERED) { // the lock is free at once, while the child runs on
+                strikeSite(Fault.TERMINATE_BACKEND, victim);
+            }
             awaitTakeover(fault, at);
             aftermath();
         } finally {

@@ -26,6 +26,9 @@ import org.junit.jupiter.api.Test;
  * forged where this machine lets us.
  */
 class CertificateDrillIT {
+    /** A settle counts from the last announced heartbeat before the fault, which may have been late. */
+    private static final long SHORTEST_SETTLE = Drills.LEASE.settle() - 2 * Drills.LEASE.heartbeat();
+
     private final long seed = Drills.seed();
 
     @Test
@@ -70,12 +73,12 @@ class CertificateDrillIT {
         assertThat(verdict.takeovers())
                 .filteredOn(takeover -> takeover.fault() == SIGKILL)
                 .as("without a settle: most of those that are killed")
-                .filteredOn(takeover -> takeover.took().orElseThrow() < Drills.LEASE.settle())
+                .filteredOn(takeover -> takeover.took().orElseThrow() < SHORTEST_SETTLE)
                 .hasSizeGreaterThan(
                         (int) faults.stream().filter(SIGKILL::equals).count() / 2);
         assertThat(verdict.takeovers())
                 .filteredOn(takeover -> takeover.fault() == FORGED_DEATH)
                 .as("with a settle: each whose death is forged")
-                .allMatch(takeover -> takeover.took().orElseThrow() >= Drills.LEASE.settle());
+                .allMatch(takeover -> takeover.took().orElseThrow() >= SHORTEST_SETTLE);
     }
 }

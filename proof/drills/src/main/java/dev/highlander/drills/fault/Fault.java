@@ -18,6 +18,7 @@ public enum Fault {
     SILENCE("connection silent both ways"),
     SILENCE_TO_SERVER("connection silent towards the server"),
     SILENCE_FROM_SERVER("connection silent towards the node"),
+    SEVERED("connection silent both ways, and its backend terminated"),
     FORGED_DEATH("node cut off and its backend terminated, its listener reset and refused for the living"),
     TERMINATE_BACKEND("pg_terminate_backend"),
     RESTART_FAST("server restart, fast"),
