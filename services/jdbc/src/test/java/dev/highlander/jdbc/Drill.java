@@ -106,19 +106,25 @@ final class Drill implements AutoCloseable {
         Collections.shuffle(faults, random);
         SortedMap<String, List<Long>> gaps = new TreeMap<>();
         for (Fault fault : faults) {
-            awaitCalm();
-            while (fault.victim != null && running().kind != fault.victim) {
-                strike(Fault.STOP, gaps);
+            Fault struck;
+            do {
                 awaitCalm();
-            }
-            strike(fault, gaps);
+                TimeUnit.MILLISECONDS.sleep(random.nextInt((int) LEASE_MILLIS / 4)); // at any moment of a heartbeat
+                long calm = awaitChildAfter(System.nanoTime());
+                NodeProcess victim = running();
+                struck = fault.victim == null || fault.victim == victim.kind ? fault : Fault.STOP;
+                String what = struck + " of " + victim.kind;
+                gaps.computeIfAbsent(what, first -> new ArrayList<>()).add(strike(struck, victim));
+                assertThat(overlap())
+                        .as("milliseconds of overlap after %s, calm at %s", what, calm)
+                        .isZero();
+            } while (struck != fault);
         }
         return gaps;
     }
 
-    /** Waits until a child runs. Nodes that listen also need time to find the holder, and the second key has to reach it. */
+    /** Nodes that listen need time to find the holder, and the second key has to reach it. */
     private void awaitCalm() throws Exception {
-        awaitChildAfter(System.nanoTime());
         if (nodes.values().stream().anyMatch(node -> node.kind != Kind.PLAIN)) {
             await("all nodes are connected")
                     .atMost(LIMIT)
@@ -148,19 +154,8 @@ final class Drill implements AutoCloseable {
         return Administrator.number(server.url(server.port()), keys) >= (holder.kind == Kind.TREE ? 2 : 1);
     }
 
-    private void strike(Fault fault, Map<String, List<Long>> gaps) throws Exception {
-        TimeUnit.MILLISECONDS.sleep(random.nextInt((int) LEASE_MILLIS / 4)); // strikes at any moment of a heartbeat
-        long calm = awaitChildAfter(System.nanoTime());
-        String what = fault + " of " + running().kind;
-        gaps.computeIfAbsent(what, first -> new ArrayList<>()).add(strike(fault));
-        assertThat(overlap())
-                .as("milliseconds of overlap after %s, calm at %s", what, calm)
-                .isZero();
-    }
-
     /** Returns for how many milliseconds nobody ran. */
-    private long strike(Fault fault) throws Exception {
-        NodeProcess victim = running();
+    private long strike(Fault fault, NodeProcess victim) throws Exception {
         long at = System.nanoTime();
         switch (fault) {
             case KILL, KILL_TASK, KILL_TREE -> end(victim, "KILL");

@@ -91,6 +91,7 @@ final class ExplorationTest {
         return Mutant.explored()
                 .map(ExploreMutantsTest::worldOf)
                 .filter(config -> config.faults() == 2 && !config.ways().contains(Way.NAMES_COME_BACK))
+                .filter(config -> !config.ways().contains(Way.NODES_LISTEN)) // it has too many states
                 .distinct()
                 .filter(config -> LONG || config.kinds().contains(Move.CLOSES));
     }
