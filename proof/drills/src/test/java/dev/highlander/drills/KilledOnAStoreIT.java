@@ -13,11 +13,11 @@ import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
-import java.io.BufferedReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -113,9 +113,10 @@ class KilledOnAStoreIT {
         Process holder = new ProcessBuilder(JavaCommand.of(HolderNode.class, List.of(url)))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        try (BufferedReader lines = holder.inputReader();
-                Highlander standby = connect("standby", url)) {
-            assertThat(lines.lines().limit(2)).containsExactlyInAnyOrder("task", "tree");
+        try (Highlander standby = connect("standby", url)) {
+            var firstLines = CompletableFuture.supplyAsync(
+                    () -> holder.inputReader().lines().limit(2).toList());
+            assertThat(firstLines.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).containsExactlyInAnyOrder("task", "tree");
             BlockingQueue<String> started = new LinkedBlockingQueue<>();
             awaitAnswer(() -> claimBoth(standby, started::add));
 
