@@ -60,7 +60,8 @@ class AnnouncementDrillIT {
         Verdict verdict;
         try (PostgresServer server = PostgresServer.start(18);
                 Cluster cluster = Cluster.start(server, setup, Listener.none())) {
-            Drill.on(cluster, seed).afterCalmOf(LEASE.heartbeat()).run(faults);
+            // After so long a calm, a standby that counts from an early announcement does not wait at all.
+            Drill.on(cluster, seed).afterCalmOf(LEASE.settle()).run(faults);
             verdict = cluster.verdict();
         }
         System.out.println(Report.of(
