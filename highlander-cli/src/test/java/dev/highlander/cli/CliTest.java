@@ -103,7 +103,7 @@ class CliTest {
             run --key k --grace 0s -- x              | Invalid value for option '--grace': "0s" is too short.
             run --key k --on-loss stop --local -- x  | Invalid value for option '--on-loss': There is no "stop". Write term or kill.
             run --key k --guard-by sth --local -- x | Invalid value for option '--guard-by': There is no "sth". Write auto, cgroup, namespace or portable.
-            run --key k --listen 7000 -- x           | Invalid value for option '--listen': "7000" is not a numeric address with a port. Give an address of this machine, not a name, such as 10.0.0.5:7000 or [fd00::5]:7000.
+            run --key k --listen 7000 -- x           | Invalid value for option '--listen': "7000" is not a numeric address with a port. Give auto, auto:7000, or an address of this machine, not a name, such as 10.0.0.5:7000 or [fd00::5]:7000.
             run --key k --listen 0.0.0.0:7000 -- x   | Invalid value for option '--listen': Other nodes can't connect to 0.0.0.0, which stands for all addresses of a machine. Give the one at which other nodes reach this machine.
             run --key k --listen 10.0.0.5:7000 --local -- true | --listen has no meaning with --local: nodes on other machines don't share its lock files. Leave it out.
             run --key k --local --grace 25h -- x     | Invalid value for option '--grace': "25h" is too long. Write at most 1d.
@@ -131,7 +131,7 @@ class CliTest {
             run --key k --jdbc jdbc:mysql://h:3306/d?user=u --drivers /no -- sh | The folder /no does not exist. It is for the JDBC driver of jdbc:mysql. Put the driver's jar there
             run --key k --jdbc jdbc:h2:x --local -- x | Both --local and --jdbc are given. Give one of them.
             run --key k --jdbc jdbc:h2:x --ledger -- x | --ledger has no meaning with --jdbc: the ledger is a table of --postgres. Leave it out.
-            run --key k --jdbc jdbc:h2:x --listen 10.0.0.5:7000 -- true | --listen has no meaning with --jdbc: no other node asks there.
+            run --key k --cluster c --listen auto -- true | --listen has no meaning with --cluster: no other node asks there.
             run --key k --local --drivers /a -- x    | --drivers is about the database of --jdbc, but --jdbc is not given. Give both or neither.
             schema --database mongodb                | There is no schema for the database "mongodb". Use one of
             schema --database mysql --schema ops     | --schema is about the ledger, and --database about the tables of --jdbc. Give one of them.

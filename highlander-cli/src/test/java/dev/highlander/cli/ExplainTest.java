@@ -139,6 +139,9 @@ class ExplainTest {
         assertThat(root.get("graceOnLossMillis").asLong()).isZero();
         assertThat(root.get("onLoss").asString()).isEqualTo("kill");
         assertThat(root.get("listen").asString()).isEqualTo("127.0.0.1:7000");
+        out.reset();
+        assertThat(run("--listen", "auto:7000")).isZero();
+        assertThat(out()).contains("answers other nodes at port 7000 of the private address that leads to the lock");
     }
 
     @Test

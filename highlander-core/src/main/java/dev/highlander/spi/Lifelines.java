@@ -37,6 +37,8 @@ public final class Lifelines {
     public static final int LONGEST = 200;
 
     private static final System.Logger LOG = System.getLogger("dev.highlander");
+    /** The command line shows this logger even without {@code -v}. */
+    private static final System.Logger ADVICE = System.getLogger("dev.highlander.advice");
 
     /** Receives news of the watched announcements, on the service's thread. */
     public interface Watcher {
@@ -146,8 +148,9 @@ public final class Lifelines {
     private void listenAt(InetAddress address) {
         Listen.Guard guard = listen.guard;
         if (guard == null || !listen.guardAlone) {
-            int port = guard == null || listen.port == 0 ? listen.port : listen.port + 1;
-            Lifeline lifeline = ProcessLifelines.at(new ListenAddress(address, port));
+            Lifeline lifeline = guard == null || listen.port == 0
+                    ? ProcessLifelines.at(new ListenAddress(address, listen.port))
+                    : besideGuard(address);
             own = lifeline;
             ownWords = AnnouncementFormat.wire(new Announcement(lifeline.run(), lifeline.address()));
         }
@@ -155,6 +158,17 @@ public final class Lifelines {
             guard.listenAt(new InetSocketAddress(address, listen.port));
         }
         listens = true;
+    }
+
+    private Lifeline besideGuard(InetAddress address) {
+        String why = " The guard needs the port " + listen.port + ", and this process the next one.";
+        try {
+            return ProcessLifelines.at(new ListenAddress(address, listen.port + 1));
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException(e.getMessage() + why, e.getCause());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + why);
+        }
     }
 
     private void show() {
@@ -208,9 +222,9 @@ public final class Lifelines {
     /** Names the setting in the log, once and only if it is off. Call this when a key is waited for because its holder failed. */
     public void settles() {
         if (!listen.isOn() && !hinted.getAndSet(true)) {
-            LOG.log(
+            ADVICE.log(
                     Level.INFO,
-                    "node " + node + ": a holder ended without releasing its key, which costs a settle. With"
+                    "node " + node + ": a holder did not report the end of its child, which costs a settle. With"
                             + " listen=auto on all nodes, a killed process is replaced at once (Spring Boot:"
                             + " highlander.listen=auto, command line: --listen auto).");
         }

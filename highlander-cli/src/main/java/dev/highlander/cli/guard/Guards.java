@@ -40,6 +40,9 @@ public final class Guards implements Listen.Guard {
     private volatile @Nullable ListenAddress address;
 
     private boolean hasUnannouncedTerm;
+    /** Why no guard could listen. There is no second try: it takes seconds, in which the lock service may end the session. */
+    private @Nullable String listenFailure;
+
     private @Nullable Guard next;
     private volatile @Nullable ListeningGuard listening;
 
@@ -105,6 +108,9 @@ public final class Guards implements Listen.Guard {
         Narrator narrator = started.join();
         ListenAddress where = ListenAddress.of(chosen);
         synchronized (this) {
+            if (listenFailure != null) {
+                throw new IllegalStateException(listenFailure);
+            }
             if (narrator == null || hasUnannouncedTerm) {
                 throw new IllegalStateException("The guard of this command was started without listening.");
             }
@@ -115,7 +121,8 @@ public final class Guards implements Listen.Guard {
                 }
                 startListening(where);
             } catch (IOException e) {
-                throw new IllegalStateException(noGuard(where, e), e);
+                listenFailure = noGuard(where, e);
+                throw new IllegalStateException(listenFailure, e);
             } catch (InterruptedException e) {
                 throw new IllegalStateException("The start of a guard that listens was interrupted.", e);
             }

@@ -41,7 +41,7 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
     }
 
     private static String text(ILoggingEvent event) {
-        if (event.getLoggerName().equals(Logging.REQUESTS) && event.getLevel() == Level.INFO) {
+        if (Logging.ALWAYS_SHOWN.contains(event.getLoggerName()) && event.getLevel() == Level.INFO) {
             return "highlander: " + event.getFormattedMessage(); // same form as the narrator's lines
         }
         return DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)

@@ -56,7 +56,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.WARN : level);
         // The narrator tells users all that they must know. The library's log appears only with -v.
         context.getLogger("dev.highlander").setLevel(level);
-        context.getLogger(Logging.REQUESTS).setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.INFO : level);
+        for (String name : Logging.ALWAYS_SHOWN) {
+            context.getLogger(name).setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.INFO : level);
+        }
         context.getLogger("org.jgroups").setLevel(level); // the lock service already reports JGroups' warnings, once
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }

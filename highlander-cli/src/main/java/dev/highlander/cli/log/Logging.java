@@ -2,6 +2,7 @@ package dev.highlander.cli.log;
 
 import java.lang.System.Logger.Level;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.TimeZone;
 import picocli.CommandLine.Option;
 
@@ -15,8 +16,8 @@ public final class Logging {
     /** The level of SLF4J's own messages, such as the warning that two threads began to log at once. */
     private static final String INTERNAL = "slf4j.internal.verbosity";
 
-    /** The logger for requests of other nodes and operators. */
-    static final String REQUESTS = "dev.highlander.requests";
+    /** The loggers that are shown without {@code -v}: requests of other nodes and operators, and advice on settings. */
+    static final List<String> ALWAYS_SHOWN = List.of("dev.highlander.requests", "dev.highlander.advice");
 
     static final ZoneId ZONE = ZoneId.systemDefault();
 

@@ -77,6 +77,11 @@ public final class Place {
             return service.open(node, lease);
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(e);
+        } catch (IllegalStateException e) {
+            if (!(e.getCause() instanceof IOException)) {
+                throw e;
+            }
+            throw new FailedException(ExitStatus.SYSTEM, String.valueOf(e.getMessage())); // as for a port that is taken
         }
     }
 

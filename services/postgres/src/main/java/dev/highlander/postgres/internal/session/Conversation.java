@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,8 @@ import org.jspecify.annotations.Nullable;
 public final class Conversation {
     /** The most questions that wait for an answer. The asker of a further one asks again. */
     private static final int MOST_QUESTIONS = 8;
+    /** The most locks that are remembered as refused. A sample is enough for a hint in the log. */
+    private static final int MOST_REFUSED = 64;
 
     private final Lease lease;
     private final Time time;
@@ -64,6 +67,10 @@ public final class Conversation {
     /** The actions that {@link #next} has yet to carry out. They wait, so that withdrawals in the inbox come first. */
     private final List<Action> pending = new ArrayList<>();
 
+    /** Locks that this session has found held. A settle for one of them follows a failure, not a first start. */
+    private final Set<LockId> refused = new HashSet<>();
+
+    private Runnable settlesAfterFailure = () -> {};
     private @Nullable Set<Announcement> runners;
     private Trust trust;
     private final Queue<Long> questions = new ArrayDeque<>();
@@ -90,6 +97,10 @@ public final class Conversation {
         this.claimants = new Claimants(inbox, Runnable::run, this::withdrawn, this::released);
         this.confirmed = confirmed;
         this.trust = new Trust(lease, time);
+    }
+
+    void whenSettlingAfterFailure(Runnable listener) {
+        settlesAfterFailure = listener;
     }
 
     /** Looks out for other applications that claim the same keys. */
@@ -235,6 +246,7 @@ public final class Conversation {
             // The exception only asks to close the socket, which is closed already.
         }
         keysByLock.clear();
+        refused.clear();
         endings.clear();
     }
 
@@ -326,6 +338,13 @@ public final class Conversation {
     public void replied(Request request, Reply reply, Sent sent, List<SessionConnection.Notification> came) {
         on(new Event.Replied(request, reply, sent));
         heard(came);
+        if (reply instanceof Reply.Got got) {
+            for (LockId lock : request.locks()) {
+                if (refused.size() < MOST_REFUSED && !got.locks().contains(lock)) {
+                    refused.add(lock);
+                }
+            }
+        }
         if (request instanceof Request.Clean || request instanceof Request.Unlock) {
             for (LockId lock : request.locks()) {
                 keysByLock.remove(lock);
@@ -382,6 +401,9 @@ public final class Conversation {
         } else {
             grantsByHold.put(grant.hold(), new Granted(hold, grant.lock(), Optional.empty()));
             keysByLock.put(grant.lock(), hold.key());
+            if (refused.remove(grant.lock()) && grant.startNotBefore() > time.nanos()) {
+                settlesAfterFailure.run();
+            }
         }
     }
 }

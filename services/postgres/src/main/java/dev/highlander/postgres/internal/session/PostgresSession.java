@@ -146,7 +146,8 @@ public final class PostgresSession implements Runnable {
         PostgresProtocol protocol = new PostgresProtocol(
                 lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
         this.listens = listen.isOn();
-        // A lock stays held while this process lives, so the death of a guard alone ends no settle of a living holder.
+        // The guard is announced alone. If only the guard is killed, the session keeps the lock until the command is
+        // dead.
         this.lifelines =
                 Lifelines.open(listen.guardAlone(), node, lease, time, conditions, messages, this::post, new Deaths());
         if (listens) {
@@ -156,6 +157,7 @@ public final class PostgresSession implements Runnable {
             protocol.announcingBeats();
         }
         this.conversation = new Conversation(lease, time, protocol, this::post, this::confirmed);
+        conversation.whenSettlingAfterFailure(lifelines::settles);
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
         this.nodeNotes = new NodeNotes(settings, time, notes::read);
         conversation.exchangeTexts(this::send, (text, sender) -> messages.arrived(text, () -> roleOf(sender)));
@@ -412,7 +414,8 @@ public final class PostgresSession implements Runnable {
             SessionConnection made =
                     new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
             if (listens) {
-                lifelines.connected(link.connection().getMetaData().getURL());
+                lifelines.connected(Objects.requireNonNullElse(
+                        link.connection().getMetaData().getURL(), ""));
             }
             made.requests().warmUp();
             made.requests().readPlaces();

@@ -62,7 +62,7 @@ class CertificateTest {
                 .node(Node.named(node))
                 .lease(LEASE)
                 .quietHeartbeats() // so that only a certificate can shorten a settle
-                .listen(HERE);
+                .listen("auto");
     }
 
     /** Another process, that runs the key as long as it lives. */

@@ -18,6 +18,7 @@ final class ShutdownLogging implements Filter {
     /** All loggers that Highlander uses in an application. A filter applies only to its own logger, not to those below it. */
     static final List<Logger> LOGGERS = List.of(
             Logger.getLogger("dev.highlander"),
+            Logger.getLogger("dev.highlander.advice"),
             Logger.getLogger("dev.highlander.cluster"),
             Logger.getLogger("dev.highlander.jdbc"),
             Logger.getLogger("dev.highlander.job"),
