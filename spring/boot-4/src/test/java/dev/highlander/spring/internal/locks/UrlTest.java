@@ -199,7 +199,7 @@ class UrlTest {
                 "highlander.cluster.*");
     }
 
-    private static void assertRefused(ApplicationContextRunner application, String what, String remedy) {
+    static void assertRefused(ApplicationContextRunner application, String what, String remedy) {
         application.run(context -> {
             assertThat(context).hasFailed();
             StringWriter trace = new StringWriter();

@@ -183,8 +183,12 @@ public final class LockProblems {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {
-            throw problem(property + " can't be used: " + e.getMessage(), "Change " + property + ".", e);
+            throw badValue(property, e);
         }
+    }
+
+    static SetupException badValue(String property, RuntimeException why) {
+        return problem(property + " can't be used: " + why.getMessage(), "Change " + property + ".", why);
     }
 
     public static SetupException badLease(IllegalArgumentException why) {

@@ -4,6 +4,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.redis.RedisLocks;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.LockServices;
 import dev.highlander.spi.WrappingDrivers;
@@ -11,6 +12,7 @@ import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;
 import dev.highlander.spring.internal.SetupException;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +32,7 @@ public final class LocksFactory {
     public static final boolean POSTGRES = isPresent("dev.highlander.postgres.PostgresLocks");
     private static final boolean TABLES = isPresent("dev.highlander.jdbc.JdbcLocks");
 
+    private static final String LISTEN = "highlander.listen";
     private static final String R2DBC = "io.r2dbc.spi.ConnectionFactory";
 
     /** This bean exists only while devtools can restart the application. */
@@ -41,6 +44,7 @@ public final class LocksFactory {
     private final LockProperties lockProperties;
     private final List<ApplicationDatabase> databases;
     private final boolean jobRecords;
+    private final Listen listen;
     private final Binder binder;
 
     public LocksFactory(
@@ -62,6 +66,8 @@ public final class LocksFactory {
         this.databases = databases;
         this.jobRecords =
                 binder.bind("highlander.postgres.job-records", Boolean.class).orElse(false);
+        String where = binder.bind(LISTEN, String.class).orElse("");
+        this.listen = where.isBlank() ? Listen.OFF : LockProblems.checked(LISTEN, () -> Listen.parse(where));
     }
 
     private static boolean isPresent(String type) {
@@ -90,6 +96,15 @@ public final class LocksFactory {
     }
 
     private Locks configured() {
+        try {
+            return chosen();
+        } catch (IllegalStateException e) {
+            boolean isOfAddress = listen.address().isPresent() && e.getCause() instanceof IOException;
+            throw isOfAddress ? LockProblems.badValue(LISTEN, e) : e;
+        }
+    }
+
+    private Locks chosen() {
         Optional<String> url = lockProperties.url();
         if (url.isPresent()) {
             return atUrl(url.get());
@@ -115,6 +130,15 @@ public final class LocksFactory {
         }
         if (provider.name().equals("jdbc")) {
             InitializedDatabase.await(beans); // the URL may be that of the application's database
+        }
+        if (listen.isOn() && provider.settings().contains(Listen.SETTING)) {
+            settings = settings.set(Listen.SETTING, listen.toString());
+        } else if (listen.isOn()) {
+            LOG.log(
+                    Level.INFO,
+                    "{0} has no effect, because the lock service \"{1}\" has no certificates of death.",
+                    LISTEN,
+                    provider.name());
         }
         try {
             if (provider.name().equals("redis")) {
@@ -249,7 +273,8 @@ public final class LocksFactory {
                 lockProperties.schema(),
                 lockProperties.lease().orElse(Lease.DEFAULT),
                 lockProperties.namespace(),
-                lockProperties.node());
+                lockProperties.node(),
+                listen);
     }
 
     /** Passes the data source itself to the locks, not its URL, because its log-in may change while the application runs. */
@@ -291,6 +316,7 @@ public final class LocksFactory {
                 jobRecords,
                 binder.bind("highlander.postgres.quiet-heartbeats", Boolean.class)
                         .orElse(false),
+                listen,
                 lockProperties.application(),
                 lockProperties.lease().orElse(Lease.DEFAULT),
                 lockProperties.namespace(),

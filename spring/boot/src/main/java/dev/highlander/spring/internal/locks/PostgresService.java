@@ -6,6 +6,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.spi.Listen;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
 import java.util.Properties;
@@ -20,6 +21,7 @@ public final class PostgresService {
     private final HighlanderProperties.Postgres settings;
     private final boolean jobRecords;
     private final boolean quietHeartbeats;
+    private final Listen listen;
     private final @Nullable String application;
     private final Lease lease;
     private final Namespace namespace;
@@ -29,6 +31,7 @@ public final class PostgresService {
             HighlanderProperties.Postgres settings,
             boolean jobRecords,
             boolean quietHeartbeats,
+            Listen listen,
             @Nullable String application,
             Lease lease,
             Namespace namespace,
@@ -36,6 +39,7 @@ public final class PostgresService {
         this.settings = settings;
         this.jobRecords = jobRecords;
         this.quietHeartbeats = quietHeartbeats;
+        this.listen = listen;
         this.application = application;
         this.lease = lease;
         this.namespace = namespace;
@@ -81,6 +85,7 @@ public final class PostgresService {
                 .lease(lease)
                 .namespace(namespace)
                 .node(node)
+                .listen(listen)
                 .jobRecordsHint("Set highlander.postgres.job-records=true.");
         if (jobRecords) {
             builder = builder.jobRecords();

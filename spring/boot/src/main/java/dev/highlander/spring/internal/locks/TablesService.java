@@ -6,6 +6,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import dev.highlander.spi.Listen;
 import dev.highlander.spring.ApplicationDatabase;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -20,12 +21,14 @@ final class TablesService {
                 && !JdbcUrls.kind(server.url()).equals("hsqldb");
     }
 
-    static Locks open(DataSource source, Optional<String> schema, Lease lease, Namespace namespace, Node node) {
+    static Locks open(
+            DataSource source, Optional<String> schema, Lease lease, Namespace namespace, Node node, Listen listen) {
         JdbcLocks.Builder builder = JdbcLocks.builder()
                 .dataSource(source)
                 .lease(lease)
                 .namespace(namespace)
-                .node(node);
+                .node(node)
+                .listen(listen);
         return schema.map(builder::schema).orElse(builder).connect();
     }
 }
