@@ -1,0 +1,51 @@
+package dev.highlander.cli.jobfile;
+
+import dev.highlander.cli.run.ChildOptions;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One entry of a job file, with the defaults applied: a daemon, or a scheduled command.
+ *
+ * @param line the line of its key in the file
+ * @param hash equal for entries with the same meaning, whatever their order, comments and spelling
+ * @param words the program and its arguments
+ * @param child the options that it shares with {@code highlander run}
+ * @param killsOnLoss whether a lost key kills the command at once
+ * @param keepsOutput whether the end of its output is kept for {@code highlander logs}
+ * @param timing empty for a daemon
+ */
+public record JobDefinition(
+        Key key,
+        int line,
+        String hash,
+        List<String> words,
+        Optional<String> user,
+        Map<String, String> environment,
+        Optional<Path> environmentFile,
+        Optional<Path> workingDirectory,
+        ChildOptions child,
+        boolean killsOnLoss,
+        Optional<URI> address,
+        List<String> preferredNodes,
+        List<String> avoidedNodes,
+        boolean keepsOutput,
+        Optional<Timing> timing) {
+    /** The settings of a scheduled command. See {@link JobSpec}. */
+    public record Timing(
+            Schedule schedule,
+            Optional<Duration> timeLimit,
+            int retries,
+            Duration retryPause,
+            Optional<Duration> catchUp,
+            JobSpec.Overlap overlap,
+            boolean startedByAnybody,
+            Optional<URI> ping) {}
+}
