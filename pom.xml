@@ -77,7 +77,7 @@
     <spring-boot3.pgjdbc.version>42.7.11</spring-boot3.pgjdbc.version>
     <junit.version>6.1.3</junit.version>
     <surefire.version>3.6.1</surefire.version>
-    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
+    <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <shedlock.version>7.10.1</shedlock.version>
     <tomcat-jdbc.version>11.0.29</tomcat-jdbc.version>

@@ -52,6 +52,11 @@ public final class GuardOptions implements Settings.Aware {
 
     private Settings settings = Settings.none();
 
+    /** Reads a value of {@code --on-loss}, and returns whether it is {@code kill}. */
+    public static boolean killsOnLoss(String text) {
+        return new OfOnLoss().convert(text) == OnLoss.KILL;
+    }
+
     private static final class OfOnLoss extends Converters.OfChoice<OnLoss> {
         OfOnLoss() {
             super(OnLoss.class);

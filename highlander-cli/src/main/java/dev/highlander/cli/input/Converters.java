@@ -83,7 +83,7 @@ public final class Converters {
     }
 
     /** A count, from 0 on. */
-    private static int number(String text) {
+    public static int number(String text) {
         if (!text.matches("[0-9]{1,9}")) {
             throw new IllegalArgumentException(
                     "\"" + PrintableText.of(text) + "\" is not a number. Write a whole number, such as 3.");

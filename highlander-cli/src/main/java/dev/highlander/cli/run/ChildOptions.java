@@ -106,6 +106,50 @@ public final class ChildOptions implements Settings.Aware {
                     + " removed.")
     private boolean hideCredentials;
 
+    /**
+     * Reads options by their names without dashes, as a job file has them. The parser of the command line would be too slow for
+     * thousands of jobs.
+     *
+     * @throws picocli.CommandLine.TypeConversionException if a value is invalid
+     */
+    public static ChildOptions of(Map<String, String> values) {
+        ChildOptions options = new ChildOptions();
+        values.forEach((name, text) -> {
+            switch (name) {
+                case "grace" -> options.grace = new OfGrace().convert(text);
+                case "restart" -> options.restart = new OfRestart().convert(text);
+                case "backoff" -> options.backoff = new OfBackoff().convert(text);
+                case "ready-when" -> options.readyWhen = new OfReadyWhen().convert(text);
+                case "ready-timeout" -> options.readyTimeout = new Converters.OfLimit().convert(text);
+                case "pod-label" -> options.podLabel = text;
+                case "on-change" -> options.onChange = text;
+                default -> throw new IllegalArgumentException("A job has no option " + name + ".");
+            }
+        });
+        return options;
+    }
+
+    /** The values that {@link #of} reads, with their defaults. Options with the same meaning have the same texts. */
+    public List<String> meaning() {
+        return List.of(
+                grace.toString(),
+                restart.name(),
+                backoff().toString(),
+                String.valueOf(readyWhen),
+                String.valueOf(readyTimeout == null ? READY_TIMEOUT : readyTimeout),
+                String.valueOf(podLabel),
+                script().orElse(""));
+    }
+
+    /** Whether the option {@code name} is given, but has no effect because of another one. */
+    public boolean isIdle(String name) {
+        return switch (name) {
+            case "backoff" -> restart == Restart.NEVER && backoff != null;
+            case "ready-timeout" -> readyWhen == null && readyTimeout != null;
+            default -> false;
+        };
+    }
+
     @Override
     public void settings(Settings where) {
         settings = where;
@@ -200,12 +244,12 @@ public final class ChildOptions implements Settings.Aware {
 
     /** Refuses contradictory options unless precedence decides between them. */
     private void check() {
-        if (restart == Restart.NEVER && backoff != null && !settings.outranks("restart", "backoff")) {
+        if (isIdle("backoff") && !settings.outranks("restart", "backoff")) {
             throw FailedException.usage(settings.shown("backoff")
                     + " has no meaning without --restart, since the command is never run again. Give --restart too, or"
                     + " leave it out.");
         }
-        if (readyWhen == null && readyTimeout != null) {
+        if (isIdle("ready-timeout")) {
             throw FailedException.usage(settings.shown("ready-timeout")
                     + " has no meaning without --ready-when. Give both, or leave it out.");
         }

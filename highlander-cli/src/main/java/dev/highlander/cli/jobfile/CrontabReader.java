@@ -1,0 +1,274 @@
+package dev.highlander.cli.jobfile;
+
+import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.OptionNames;
+import dev.highlander.cli.input.PrintableText;
+import dev.highlander.cli.input.Settings;
+import dev.highlander.lock.Key;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Turns the lines of a crontab into jobs. No remark shows a command or the value of a variable. */
+final class CrontabReader {
+    private static final Pattern VARIABLE = Pattern.compile("(?s)[\"']?([^\\s=\"']++)[\"']?\\s*+=\\s*+(.*)");
+    private static final Pattern QUOTED = Pattern.compile("(?s)([\"'])(.*)\\1");
+    private static final Pattern SECRET = Pattern.compile("(?i).*(PASS|SECRET|TOKEN|_KEY|DATABASE_URL).*");
+    private static final Set<String> OF_CRON =
+            Set.of("MAILTO", "MAILFROM", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING", "RANDOM_DELAY");
+    private static final Set<String> OF_RUN =
+            OptionNames.ALL.stream().map(Settings::variable).collect(Collectors.toUnmodifiableSet());
+
+    /** These options of {@code run} made up for what cron lacks. */
+    private static final Set<String> NEEDLESS = Set.of("once-per", "if-free", "quiet", "hide-credentials", "job-records");
+
+    private final String file;
+    private final String user;
+    private final ZoneId zone;
+    private final Map<String, String> homes;
+
+    private final Map<String, String> variables = new LinkedHashMap<>();
+    private final List<String> comments = new ArrayList<>();
+    private final List<ImportedJob> jobs = new ArrayList<>();
+    private final Errors remarks = new Errors(Integer.MAX_VALUE);
+    private long size;
+
+    CrontabReader(String file, String user, ZoneId zone, Map<String, String> homes) {
+        this.file = file;
+        this.user = user;
+        this.zone = zone;
+        this.homes = homes;
+    }
+
+    /** Converts {@code text}. A copy of a system's crontab is known by {@code root} in its column of users. */
+    CrontabImport read(String text, boolean isOfSystem) {
+        if (text.lines().count() > 4L * JobFileReader.MOST_JOBS) {
+            throw tooLarge();
+        }
+        List<String> lines = text.lines().map(String::strip).toList();
+        boolean hasUsers =
+                isOfSystem || lines.stream().map(CronLine::possibleUser).anyMatch("root"::equals);
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
+            Matcher variable = VARIABLE.matcher(line);
+            if (line.startsWith("#")) {
+                comments.add(line.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}\ufeff\ufffe\uffff]", " "));
+            } else if (variable.matches()) {
+                variable(i + 1, variable.group(1), variable.group(2));
+            } else if (!line.isEmpty()) {
+                job(i + 1, line, hasUsers);
+            }
+        }
+        if (jobs.isEmpty()) {
+            throw FailedException.usage("The crontab " + PrintableText.escaped(file) + " has no line that can become a job."
+                    + (remarks.isEmpty() ? " Give another file." : "\n" + String.join("\n", remarks.lines(file))));
+        }
+        chooseKeys();
+        return new CrontabImport(yaml(), remarks.lines(file));
+    }
+
+    private void variable(int line, String name, String typed) {
+        Matcher quoted = QUOTED.matcher(typed);
+        String value = quoted.matches() ? quoted.group(2) : typed;
+        if (!Values.VARIABLE.matcher(name).matches()) {
+            remarks.add(line, "The variable is dropped, because its name is not valid in a shell. " + Values.VARIABLE_RULE);
+        } else if (OF_CRON.contains(name)) {
+            remarks.add(
+                    line,
+                    name + " is dropped. "
+                            + (name.equals("RANDOM_DELAY")
+                                    ? "Jobs start at their ticks, so change the minutes to spread them."
+                                    : "The agent sends no mail: read the output with highlander logs, and use ping for alerts."));
+        } else {
+            variables.put(name, value);
+            if (OF_RUN.contains(name)) {
+                remarks.add(line, name + " is left out of the jobs' environment, because it is an option of highlander.");
+            } else if (SECRET.matcher(name).matches()) {
+                remarks.add(line, name + " may be a secret, and is now in the job file. Move it to an environment-file.");
+            }
+        }
+    }
+
+    private void job(int number, String text, boolean hasUser) {
+        ImportedJob job = new ImportedJob(number);
+        List<String> said = new ArrayList<>();
+        try {
+            CronLine line = CronLine.parse(text, hasUser);
+            command(job, line, said);
+            surroundings(job, hasUser ? line.user() : user, said);
+            String yaml = job.yaml();
+            Errors errors = new Errors();
+            if (JobFileReader.read("jobs:\n" + yaml, true, errors).isEmpty()) {
+                throw new IllegalArgumentException(errors.first());
+            }
+            size += yaml.length();
+        } catch (IllegalArgumentException e) {
+            remarks.add(number, "The line is dropped. " + e.getMessage());
+            comments.add("# Line " + number + " of the crontab was dropped.");
+            return;
+        }
+        if (size > YamlTree.MOST_EXPANDED / 4) {
+            throw tooLarge();
+        }
+        if (!hasUser && homes.containsKey(CronLine.possibleUser(text))) {
+            said.add("The command begins with the name of a user. If that is a column of users, import the file from a"
+                    + " directory called cron.d.");
+        }
+        said.forEach(remark -> remarks.add(number, remark));
+        job.comments.addAll(comments);
+        comments.clear();
+        jobs.add(job);
+    }
+
+    private void command(ImportedJob job, CronLine line, List<String> said) {
+        Optional<Unwrapped> unwrapped = Unwrapped.of(line.script(), variables);
+        if (unwrapped.isEmpty() && Unwrapped.wrappers(line.script()) > 0) {
+            throw new IllegalArgumentException("Its highlander run is nested, or has a key or an option that the import"
+                    + " can't read. Write the job by hand, with the same key.");
+        }
+        if (unwrapped.isEmpty() && line.isAtReboot()) {
+            throw new IllegalArgumentException("@reboot runs on every machine, and a job on one. Leave it to cron, or add a"
+                    + " job without a schedule if it is a daemon that must run once.");
+        }
+        Map<String, String> options = unwrapped.map(Unwrapped::options).orElse(Map.of());
+        boolean isDaemon = line.isAtReboot() || "always".equalsIgnoreCase(options.get(Setting.RESTART.name));
+        String script = unwrapped.map(Unwrapped::script).orElse(line.script());
+        if (script.matches("(?s).*[^&\\\\]&")) {
+            script = script.substring(0, script.length() - 1).strip();
+            said.add("The & at the end is dropped, because the agent stops the processes that a command leaves behind.");
+        }
+        job.key = options.getOrDefault("key", CronLine.name(script));
+        job.hasGivenKey = unwrapped.isPresent();
+        if (!line.input().isEmpty()) {
+            said.add("Cron ends the command at the first %, and makes the rest its input. The job does the same, so check"
+                    + " it if you meant \\%.");
+        }
+        script = line.withInput(script);
+        String shell = variables.getOrDefault("SHELL", Values.SH);
+        if (shell.equals(Values.SH)) {
+            job.set(Setting.SHELL, script);
+        } else {
+            job.settings.put(Setting.COMMAND.name, "[" + ImportedJob.scalar(shell) + ", -c, " + Yaml.quoted(script) + "]");
+        }
+        if (isDaemon) {
+            job.set(Setting.RESTART, "never"); // the default of highlander run
+            said.add("The line becomes a daemon without a schedule."
+                    + (options.containsKey(Setting.RESTART.name) ? "" : " Remove restart: never to have it restarted."));
+        } else {
+            job.settings.put(Setting.SCHEDULE.name, Yaml.quoted(line.schedule()));
+            job.set(Setting.ZONE, variables.getOrDefault("CRON_TZ", zone.getId()));
+        }
+        unwrapped.ifPresent(wrapper -> options(job, wrapper, !isDaemon, said));
+    }
+
+    private static void options(ImportedJob job, Unwrapped wrapper, boolean isScheduled, List<String> said) {
+        Map<String, List<String>> dropped = new TreeMap<>();
+        wrapper.options().forEach((name, value) -> {
+            Setting<?> setting = Setting.BY_NAME.get(name);
+            if (setting != null && setting.appliesTo(isScheduled)) {
+                job.set(setting, value);
+            } else if (!name.equals("key")) {
+                String why = setting != null || NEEDLESS.contains(name)
+                        ? " Dropped, because this job has no use for them: "
+                        : " Give these options to the agent itself: ";
+                dropped.computeIfAbsent(why, unused -> new ArrayList<>()).add("--" + name);
+            }
+        });
+        StringBuilder remark = new StringBuilder("highlander run is removed, and its key is kept.");
+        dropped.forEach((why, names) -> remark.append(why + String.join(", ", names) + "."));
+        said.add(remark + (wrapper.isWhole() ? "" : " The words before it now run under the key too, so check them."));
+    }
+
+    private void surroundings(ImportedJob job, String owner, List<String> said) {
+        job.set(Setting.USER, owner);
+        String home = variables.getOrDefault("HOME", homes.getOrDefault(owner, ""));
+        if (home.startsWith("/")) {
+            job.set(Setting.WORKING_DIRECTORY, home);
+        } else {
+            said.add("Cron starts in the user's home, and " + PrintableText.of(owner)
+                    + " has none here. Add a working-directory if the command has relative paths.");
+        }
+        variables.forEach((name, value) -> {
+            if (!OF_RUN.contains(name) && !name.equals("CRON_TZ")) {
+                job.environment.put(name, ImportedJob.scalar(value));
+            }
+        });
+    }
+
+    /** A suffix comes from the job itself, so that a key depends neither on the order of the lines nor on the machine. */
+    private void chooseKeys() {
+        Map<String, Integer> uses = new HashMap<>();
+        jobs.forEach(job -> uses.merge(look(job.key), 1, Integer::sum));
+        Set<String> taken = new HashSet<>();
+        List<ImportedJob> renamed = new ArrayList<>();
+        for (ImportedJob job : jobs) {
+            String look = look(job.key);
+            if (!((job.hasGivenKey || uses.getOrDefault(look, 0) == 1) && taken.add(look))) {
+                renamed.add(job);
+            }
+        }
+        for (ImportedJob job : renamed) {
+            List<String> own = List.of(Setting.SHELL, Setting.COMMAND, Setting.SCHEDULE, Setting.USER).stream()
+                    .map(setting -> job.settings.getOrDefault(setting.name, ""))
+                    .toList();
+            String base = (job.key.matches("[^#].{0,39}") ? job.key : "job") + "-" + JobEntry.hash(own).substring(0, 4);
+            job.key = base;
+            for (int count = 2; !taken.add(look(job.key)); count++) {
+                job.key = base + "-" + count;
+            }
+            if (job.hasGivenKey) {
+                remarks.add(
+                        job.line,
+                        "An earlier line has the same key, so this job is called " + job.key
+                                + ". The two can now run at the same time: join them if they must not.");
+            }
+        }
+    }
+
+    private static String look(String key) {
+        return JobFileReader.look(Key.parse(key));
+    }
+
+    private String yaml() {
+        ImportedJob defaults = new ImportedJob(0);
+        for (Setting<?> setting : List.of(Setting.USER, Setting.WORKING_DIRECTORY, Setting.ZONE)) {
+            share(setting.name, jobs.stream().map(job -> job.settings).toList(), defaults.settings);
+        }
+        List<Map<String, String>> environments = jobs.stream().map(job -> job.environment).toList();
+        variables.keySet().forEach(name -> share(name, environments, defaults.environment));
+        String shared = defaults.body("  ");
+        String yaml = (shared.isEmpty() ? "" : "defaults:\n" + shared + "\n")
+                + jobs.stream().map(ImportedJob::yaml).collect(Collectors.joining("\n", "jobs:\n", ""))
+                + comments.stream().map(comment -> "  " + comment + "\n").collect(Collectors.joining());
+        if (yaml.getBytes(StandardCharsets.UTF_8).length > JobFile.MOST_BYTES
+                || JobFileReader.read(yaml, true, new Errors()).isEmpty()) {
+            throw tooLarge(); // Each job has passed alone.
+        }
+        return yaml;
+    }
+
+    /** Moves an entry that all maps have alike to the defaults. */
+    private static void share(String name, List<Map<String, String>> maps, Map<String, String> defaults) {
+        String first = maps.get(0).get(name);
+        if (first != null && maps.stream().allMatch(map -> first.equals(map.get(name)))) {
+            maps.forEach(map -> map.remove(name));
+            defaults.put(name, first);
+        }
+    }
+
+    private FailedException tooLarge() {
+        return FailedException.usage("The crontab " + PrintableText.escaped(file)
+                + " is too large for one job file. Split it, and give each part to an agent of its own.");
+    }
+}

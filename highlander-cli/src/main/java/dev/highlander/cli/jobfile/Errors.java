@@ -1,0 +1,64 @@
+package dev.highlander.cli.jobfile;
+
+import dev.highlander.cli.input.PrintableText;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Collects the errors of a job file. An error in a value that several jobs share counts once. */
+final class Errors {
+    static final int MOST = 500;
+    static final int WHOLE_FILE = 0;
+
+    private static final int LONGEST = 1000;
+
+    private record Entry(int line, String text) {}
+
+    private final Set<Entry> entries = new LinkedHashSet<>();
+
+    private final int most;
+
+    Errors() {
+        this(MOST);
+    }
+
+    Errors(int most) {
+        this.most = most;
+    }
+
+    void add(int line, String text) {
+        if (!isFull()) {
+            entries.add(new Entry(line, text.length() > LONGEST ? text.substring(0, LONGEST) + "..." : text));
+        }
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    boolean isFull() {
+        return entries.size() >= most;
+    }
+
+    /** The text of the first error, without its place. */
+    String first() {
+        return entries.iterator().next().text;
+    }
+
+    List<String> lines(String file) {
+        List<String> lines = new ArrayList<>();
+        entries.stream()
+                .sorted(Comparator.comparingInt(Entry::line))
+                .forEach(error -> lines.add(line(file, error.line, error.text)));
+        if (isFull()) {
+            lines.add(line(file, WHOLE_FILE, "The check stopped after " + most + " errors. Correct these first."));
+        }
+        return lines;
+    }
+
+    static String line(String file, int line, String text) {
+        return PrintableText.escaped(file + (line == WHOLE_FILE ? "" : ":" + line) + ": " + text);
+    }
+}

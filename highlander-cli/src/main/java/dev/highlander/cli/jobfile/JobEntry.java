@@ -1,0 +1,168 @@
+package dev.highlander.cli.jobfile;
+
+import dev.highlander.cli.run.ChildOptions;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Joins the keys of one job with the defaults, and checks that they fit together. */
+final class JobEntry {
+    private final Section own;
+    private final Section defaults;
+    private final Errors errors;
+    private final boolean isScheduled;
+
+    /** The input of the hash: each value in effect, in a fixed order. */
+    private final List<String> meaning = new ArrayList<>();
+
+    JobEntry(Section own, Section defaults, Errors errors) {
+        this.own = own;
+        this.defaults = defaults;
+        this.errors = errors;
+        isScheduled = own.has(Setting.SCHEDULE);
+    }
+
+    /** The section that decides {@code setting}. */
+    Section source(Setting<?> setting) {
+        return own.has(setting) ? own : defaults;
+    }
+
+    boolean isWrong(Setting<?> setting) {
+        return source(setting).isWrong(setting);
+    }
+
+    private <T> Optional<T> get(Setting<T> setting) {
+        return setting.appliesTo(isScheduled) ? source(setting).get(setting) : Optional.empty();
+    }
+
+    /** Returns the job. It is incomplete if errors were added. */
+    JobDefinition define(Key key, Yaml.Text name) {
+        check(name);
+        List<String> words = hashed(own.get(Setting.COMMAND).or(() -> own.get(Setting.SHELL)).orElse(List.of()));
+        Map<String, String> environment = new TreeMap<>(defaults.get(Setting.ENVIRONMENT).orElse(Map.of()));
+        if (own.has(Setting.ENVIRONMENT) && own.get(Setting.ENVIRONMENT).isEmpty()) {
+            environment.clear();
+        }
+        own.get(Setting.ENVIRONMENT).ifPresent(environment::putAll);
+        hashed(List.copyOf(environment.keySet()));
+        hashed(List.copyOf(environment.values()));
+        ChildOptions child = child();
+        hashed(child.meaning());
+        var user = hashed(get(Setting.USER));
+        var environmentFile = hashed(get(Setting.ENVIRONMENT_FILE));
+        var directory = hashed(get(Setting.WORKING_DIRECTORY));
+        boolean kills = hashed(get(Setting.ON_LOSS).orElse(false));
+        var address = hashed(get(Setting.ADDRESS));
+        var preferred = hashed(get(Setting.PREFERRED_NODES).orElse(List.of()));
+        var avoided = hashed(get(Setting.AVOIDED_NODES).orElse(List.of()));
+        boolean keepsOutput = hashed(get(Setting.KEEP_OUTPUT).orElse(true));
+        var timing = own.get(Setting.SCHEDULE).map(this::timing);
+        return new JobDefinition(
+                key,
+                name.line(),
+                hash(meaning),
+                words,
+                user,
+                Map.copyOf(environment),
+                environmentFile,
+                directory,
+                child,
+                kills,
+                address,
+                preferred,
+                avoided,
+                keepsOutput,
+                timing);
+    }
+
+    private void check(Yaml.Text name) {
+        if (!own.has(Setting.COMMAND) && !own.has(Setting.SHELL)) {
+            errors.add(
+                    name.line(),
+                    "The job " + Section.shown(name) + " has nothing to run. Add command: [PROGRAM, ARGUMENT] or shell: SCRIPT.");
+        } else if (own.has(Setting.COMMAND) && own.has(Setting.SHELL)) {
+            errors.add(
+                    own.line(Setting.SHELL),
+                    "The job has both command and shell. Keep one: shell is a script for /bin/sh, not the name of a shell.");
+        }
+        for (Setting<?> setting : Setting.BY_NAME.values()) {
+            if (own.get(setting).isPresent() && !setting.appliesTo(isScheduled)) {
+                refuse(
+                        setting,
+                        isScheduled
+                                ? "is for daemons, and this job has a schedule. Remove it"
+                                        + (setting == Setting.RESTART ? ", or use retries." : ".")
+                                : "is for scheduled commands, and this job is a daemon. Add a schedule, or remove it.");
+            }
+        }
+    }
+
+    private void refuse(Setting<?> setting, String why) {
+        errors.add(own.line(setting), setting.name + " " + why);
+    }
+
+    private ChildOptions child() {
+        Map<String, String> values = new HashMap<>(isScheduled ? Map.of() : Map.of(Setting.RESTART.name, "always"));
+        Setting.OF_CHILD.forEach(setting -> get(setting).ifPresent(text -> values.put(setting.name, text)));
+        ChildOptions given = ChildOptions.of(values);
+        if (given.isIdle(Setting.BACKOFF.name) && own.has(Setting.BACKOFF)) {
+            refuse(Setting.BACKOFF, "has no meaning with restart: never. Remove one of them.");
+        }
+        if (given.isIdle(Setting.READY_TIMEOUT.name) && own.has(Setting.READY_TIMEOUT) && !isWrong(Setting.READY_WHEN)) {
+            refuse(Setting.READY_TIMEOUT, "has no meaning without ready-when. Give both, or remove it.");
+        }
+        return values.keySet().removeIf(given::isIdle) ? ChildOptions.of(values) : given;
+    }
+
+    private JobDefinition.Timing timing(String expression) {
+        int retries = hashed(get(Setting.RETRIES).orElse(0));
+        if (own.get(Setting.RETRY_PAUSE).isPresent() && !source(Setting.RETRIES).has(Setting.RETRIES)) {
+            refuse(Setting.RETRY_PAUSE, "has no meaning without retries. Give both, or remove it.");
+        }
+        return new JobDefinition.Timing(
+                hashed(Schedule.cron(expression, get(Setting.ZONE).orElse(ZoneId.of("UTC")))),
+                hashed(limit(Setting.TIME_LIMIT)),
+                retries,
+                hashed(get(Setting.RETRY_PAUSE).filter(pause -> retries > 0).orElse(Values.STANDARD.retryPause())),
+                hashed(limit(Setting.CATCH_UP)),
+                hashed(get(Setting.OVERLAP).orElse(Values.STANDARD.overlap())),
+                hashed(get(Setting.STARTED_BY_ANYBODY).orElse(false)),
+                hashed(get(Setting.PING)));
+    }
+
+    private Optional<Duration> limit(Setting<Duration> setting) {
+        return get(setting).filter(limit -> !limit.isZero());
+    }
+
+    private <T> T hashed(T value) {
+        if (value instanceof List<?> list) {
+            meaning.add(String.valueOf(list.size()));
+            list.forEach(item -> meaning.add(item.toString()));
+        } else {
+            meaning.add(value instanceof Optional<?> optional ? optional.map(Object::toString).orElse("") : String.valueOf(value));
+        }
+        return value;
+    }
+
+    /** Returns 16 hexadecimal digits that stand for {@code texts}. */
+    static String hash(List<String> texts) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            texts.forEach(text -> digest.update((text + '\0').getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of().formatHex(digest.digest(), 0, 8);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("This Java runtime has no SHA-256, which every one must have.", e);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package dev.highlander.cli.jobfile;
+
+import dev.highlander.cli.input.PrintableText;
+import dev.highlander.lock.Key;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the defaults and the jobs in the text of a job file. */
+final class JobFileReader {
+    static final int MOST_JOBS = 5_000;
+
+    private static final String JOBS = "jobs";
+    private static final String DEFAULTS = "defaults";
+    private static final String FORM = "Write jobs:, below it the key of each job and a colon, and below that its command.";
+
+    private final boolean asRoot;
+    private final Errors errors;
+    private final List<JobDefinition> jobs = new ArrayList<>();
+    private final Map<String, Yaml.Text> keys = new HashMap<>();
+    private final Set<Path> environmentFiles = new HashSet<>();
+    private Section defaults = new Section();
+
+    private JobFileReader(boolean asRoot, Errors errors) {
+        this.asRoot = asRoot;
+        this.errors = errors;
+    }
+
+    /** Returns the jobs, or none if it has added errors. */
+    static List<JobDefinition> read(String text, boolean asRoot, Errors errors) {
+        JobFileReader reader = new JobFileReader(asRoot, errors);
+        try {
+            reader.file(YamlSyntax.parse(text, errors).orElseThrow(() -> new Refusal(1, "The file is empty. " + FORM)));
+        } catch (Refusal e) {
+            errors.add(e.line, e.text());
+        }
+        return errors.isEmpty() ? reader.jobs : List.of();
+    }
+
+    private void file(Yaml root) {
+        if (!(root instanceof Yaml.Pairs top)) {
+            throw new Refusal(root.line(), "This is not a job file. " + FORM + " agent --import converts a crontab.");
+        }
+        Map<String, Yaml.Pair> parts = new HashMap<>();
+        for (Yaml.Pair pair : top.pairs()) {
+            String name = pair.key().name();
+            Yaml.Pair earlier = parts.putIfAbsent(name, pair);
+            if (errors.isFull()) {
+                return;
+            } else if (!name.equals(JOBS) && !name.equals(DEFAULTS)) {
+                errors.add(
+                        pair.key().line(),
+                        Section.unknown(pair.key(), Set.of(JOBS, DEFAULTS), "Indent it below jobs: or defaults:."));
+            } else if (earlier != null) {
+                errors.add(pair.key().line(), Section.twice(name, earlier.key().line()));
+            }
+        }
+        Yaml.Pair shared = parts.get(DEFAULTS);
+        if (shared != null) {
+            defaults(shared.value());
+        }
+        Yaml.Pair all = parts.get(JOBS);
+        int line = all == null ? root.line() : all.key().line();
+        if (all != null && all.value() instanceof Yaml.Items list && !list.items().isEmpty()) {
+            throw new Refusal(line, "jobs is a list, and must be a mapping without dashes. " + FORM);
+        }
+        if (all == null || !(all.value() instanceof Yaml.Pairs entries) || entries.pairs().isEmpty()) {
+            throw new Refusal(line, "The file has no jobs. " + FORM);
+        }
+        int count = entries.pairs().size();
+        if (count > MOST_JOBS) {
+            throw new Refusal(line, "The file has " + count + " jobs. Give one agent at most " + MOST_JOBS + ".");
+        }
+        YamlTree.checkSize(entries.size() + (shared == null ? 0 : shared.value().size() * count), line);
+        entries.pairs().forEach(this::job);
+    }
+
+    private void defaults(Yaml value) {
+        if (value instanceof Yaml.Pairs mapping) {
+            defaults = new Section(mapping, defaults, errors);
+        } else if (!(value instanceof Yaml.Text text && text.isMissing())) {
+            errors.add(value.line(), "defaults is not a mapping. Write KEY: VALUE below it, with a space after the colon.");
+        }
+        for (Setting<?> setting : Setting.WITHOUT_DEFAULT) {
+            if (defaults.has(setting)) {
+                errors.add(defaults.line(setting), setting.name + " can't have a default. Move it to its job.");
+            }
+        }
+    }
+
+    private void job(Yaml.Pair pair) {
+        Yaml.Text name = pair.key();
+        if (name.text().startsWith("\u00a0")) {
+            throw YamlSyntax.oddIndent(name.line());
+        }
+        if (!(pair.value() instanceof Yaml.Pairs mapping)) {
+            errors.add(
+                    name.line(),
+                    Setting.BY_NAME.containsKey(name.name())
+                            ? name.name() + " stands where the key of a job belongs. Indent it below its job."
+                            : "The job " + Section.shown(name) + " has no keys. Write command: or shell: below it,"
+                                    + " indented, with a space after the colon.");
+            return;
+        }
+        Section own = new Section(mapping, defaults, errors);
+        JobEntry entry = new JobEntry(own, defaults, errors);
+        JobDefinition job = entry.define(key(name, own.has(Setting.SCHEDULE)), name);
+        jobs.add(job);
+        if (asRoot) {
+            if (job.user().isEmpty() && !entry.isWrong(Setting.USER)) {
+                errors.add(
+                        name.line(),
+                        "The job " + Section.shown(name) + " has no user, and the agent runs as root. Add user: NAME to"
+                                + " it or to defaults, even if the name is root.");
+            }
+            int line = entry.source(Setting.ENVIRONMENT_FILE).line(Setting.ENVIRONMENT_FILE);
+            job.environmentFile().filter(environmentFiles::add).ifPresent(file -> checkRights(file, line));
+        }
+    }
+
+    private Key key(Yaml.Text name, boolean isScheduled) {
+        try {
+            Key key = Key.parse(name.text());
+            if (isScheduled && !(key instanceof Key.Named)) {
+                errors.add(name.line(), "The key of a scheduled command is also its name, so it can't be a number. Use a text.");
+            }
+            Yaml.Text earlier = keys.putIfAbsent(look(key), name);
+            if (earlier != null) {
+                errors.add(
+                        name.line(),
+                        "The job " + Section.shown(name)
+                                + (earlier.text().equals(name.text()) ? " is already" : " looks like the job")
+                                + " in line " + earlier.line() + ". Rename or remove one of them.");
+            }
+            return key;
+        } catch (IllegalArgumentException e) {
+            errors.add(name.line(), String.valueOf(e.getMessage()));
+            return Key.of("invalid");
+        }
+    }
+
+    /** Equal for keys that people would mistake for each other. */
+    static String look(Key key) {
+        return key.normal().toString().toLowerCase(Locale.ROOT);
+    }
+
+    private void checkRights(Path file, int line) {
+        try {
+            RootOnly.problem(file)
+                    .ifPresent(problem -> errors.add(
+                            line, "The environment file " + PrintableText.escaped(file.toString()) + " " + problem));
+        } catch (IOException e) {
+            // The file may exist only on other machines, or later. Each start checks it again.
+        }
+    }
+}

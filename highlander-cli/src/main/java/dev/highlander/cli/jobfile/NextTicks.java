@@ -1,0 +1,43 @@
+package dev.highlander.cli.jobfile;
+
+import dev.highlander.job.Schedule;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Writes the text of {@code agent --check} for a file without errors. */
+public final class NextTicks {
+    private static final int TICKS = 3;
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.US);
+
+    private NextTicks() {}
+
+    /** Lists each job, and the next ticks of each schedule in its zone. Every line ends with a line feed. */
+    public static String describe(JobFile file, Instant now) {
+        StringBuilder text = new StringBuilder();
+        for (JobDefinition job : file.jobs()) {
+            text.append(job.key())
+                    .append(": ")
+                    .append(job.timing().map(timing -> timing.schedule().toString()).orElse("daemon"))
+                    .append(job.user().map(user -> ", as " + user).orElse(""))
+                    .append('\n');
+            job.timing().ifPresent(timing -> ticks(timing.schedule(), now, text));
+        }
+        return text.toString();
+    }
+
+    private static void ticks(Schedule schedule, Instant now, StringBuilder text) {
+        String name = schedule.toString(); // ends with the zone
+        DateTimeFormatter time = TIME.withZone(ZoneId.of(name.substring(name.lastIndexOf(' ') + 1)));
+        Optional<Instant> tick = schedule.next(now);
+        if (tick.isEmpty()) {
+            text.append("  never, because the zone skips this time\n");
+        }
+        for (int i = 0; i < TICKS && tick.isPresent(); i++) {
+            text.append("  ").append(time.format(tick.get())).append('\n');
+            tick = schedule.next(tick.get());
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.highlander.cli.jobfile;
+
+import dev.highlander.cli.guard.GuardOptions;
+import dev.highlander.cli.input.Converters;
+import dev.highlander.cli.input.Durations;
+import dev.highlander.cli.run.ChildOptions;
+import dev.highlander.job.JobSpec;
+import dev.highlander.Location;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** A key of a job, and the way to read its value. */
+final class Setting<T> {
+    /** The jobs for which a key has a meaning. */
+    enum Scope {
+        ALL,
+        DAEMON,
+        SCHEDULED
+    }
+
+    /** Reads a value, or throws. A reader of several values may add errors instead. */
+    interface Reader<T> {
+        T read(Yaml.Pair given, Errors errors);
+    }
+
+    static final Map<String, Setting<?>> BY_NAME = new LinkedHashMap<>();
+
+    static final Setting<List<String>> COMMAND = new Setting<>("command", Scope.ALL, (given, errors) -> Values.command(given));
+    static final Setting<List<String>> SHELL = new Setting<>("shell", Scope.ALL, (given, errors) -> Values.shell(given));
+    static final Setting<String> USER = text("user", Scope.ALL, Values::user);
+    static final Setting<Map<String, String>> ENVIRONMENT = new Setting<>("environment", Scope.ALL, Values::environment);
+    static final Setting<Path> ENVIRONMENT_FILE = text("environment-file", Scope.ALL, Values::path);
+    static final Setting<Path> WORKING_DIRECTORY = text("working-directory", Scope.ALL, Values::path);
+    static final Setting<Boolean> KEEP_OUTPUT = text("keep-output", Scope.ALL, Values::flag);
+    static final Setting<List<String>> PREFERRED_NODES = new Setting<>("preferred-nodes", Scope.ALL, (given, errors) -> Values.nodes(given));
+    static final Setting<List<String>> AVOIDED_NODES = new Setting<>("avoided-nodes", Scope.ALL, (given, errors) -> Values.nodes(given));
+    static final Setting<Boolean> ON_LOSS = text("on-loss", Scope.ALL, GuardOptions::killsOnLoss);
+
+    static final Setting<String> SCHEDULE = text("schedule", Scope.SCHEDULED, Values::schedule);
+    static final Setting<ZoneId> ZONE = text("zone", Scope.SCHEDULED, Values::zone);
+    static final Setting<Duration> TIME_LIMIT = text("time-limit", Scope.SCHEDULED, new Converters.OfLimit()::convert);
+    static final Setting<Integer> RETRIES = text("retries", Scope.SCHEDULED, Values::retries);
+    static final Setting<Duration> RETRY_PAUSE = text("retry-pause", Scope.SCHEDULED, Durations::parse);
+    static final Setting<Duration> CATCH_UP = text("catch-up", Scope.SCHEDULED, new Converters.OfLimit()::convert);
+    static final Setting<JobSpec.Overlap> OVERLAP = text("overlap", Scope.SCHEDULED, Values::overlap);
+    static final Setting<Boolean> STARTED_BY_ANYBODY = text("started-by-anybody", Scope.SCHEDULED, Values::flag);
+    static final Setting<URI> PING = text("ping", Scope.SCHEDULED, Values::ping);
+
+    static final Setting<URI> ADDRESS = text("address", Scope.DAEMON, Location::parseAddress);
+    static final Setting<String> GRACE = child("grace", Scope.ALL);
+    static final Setting<String> RESTART = child("restart", Scope.DAEMON);
+    static final Setting<String> BACKOFF = child("backoff", Scope.DAEMON);
+    static final Setting<String> READY_WHEN = child("ready-when", Scope.DAEMON);
+    static final Setting<String> READY_TIMEOUT = child("ready-timeout", Scope.DAEMON);
+    static final Setting<String> ON_CHANGE = child("on-change", Scope.DAEMON);
+    static final Setting<String> POD_LABEL = child("pod-label", Scope.DAEMON);
+
+    static final List<Setting<String>> OF_CHILD =
+            List.of(GRACE, RESTART, BACKOFF, READY_WHEN, READY_TIMEOUT, ON_CHANGE, POD_LABEL);
+    static final List<Setting<?>> WITHOUT_DEFAULT = List.of(COMMAND, SHELL, SCHEDULE, ADDRESS, POD_LABEL);
+
+    final String name;
+    final Scope scope;
+    final Reader<T> reader;
+
+    private Setting(String name, Scope scope, Reader<T> reader) {
+        this.name = name;
+        this.scope = scope;
+        this.reader = reader;
+        BY_NAME.put(name, this);
+    }
+
+    private static <T> Setting<T> text(String name, Scope scope, Function<String, T> reader) {
+        return new Setting<>(name, scope, (given, errors) -> reader.apply(Values.text(given).text().strip()));
+    }
+
+    private static Setting<String> child(String name, Scope scope) {
+        return new Setting<>(name, scope, (given, errors) -> {
+            boolean isScript = name.equals("on-change") || name.equals("ready-when");
+            String text = isScript ? Values.script(given) : Values.text(given).text().strip();
+            var unused = ChildOptions.of(Map.of(name, text));
+            return text;
+        });
+    }
+
+    boolean appliesTo(boolean isScheduled) {
+        return scope != (isScheduled ? Scope.DAEMON : Scope.SCHEDULED);
+    }
+}
