@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LoadedClassesTest {
     private static final Pattern OF_OTHERS = Pattern.compile(
             "^(dev\\.highlander\\.(jdbc|micrometer)\\."
-                    + "|dev\\.highlander\\.cli\\.(place\\.(Jdbc)|run\\.Metrics)|io\\.(micrometer|prometheus)\\.|org\\.jgroups\\.)");
+                    + "|dev\\.highlander\\.cli\\.(place\\.(Jdbc)|run\\.Metrics)|io\\.(micrometer|prometheus)\\.|org\\.(jgroups|snakeyaml)\\.|dev\\.highlander\\.cli\\.jobfile\\.)");
 
     @TempDir
     private Path directory;

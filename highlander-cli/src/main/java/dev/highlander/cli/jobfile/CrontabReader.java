@@ -7,6 +7,7 @@ import dev.highlander.cli.input.Settings;
 import dev.highlander.lock.Key;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 
 /** Turns the lines of a crontab into jobs. No remark shows a command or the value of a variable. */
 final class CrontabReader {
-    private static final Pattern VARIABLE = Pattern.compile("(?s)[\"']?([^\\s=\"']++)[\"']?\\s*+=\\s*+(.*)");
+    private static final Pattern VARIABLE = Pattern.compile("(?s)(?!@)[\"']?([^\\s=\"']++)[\"']?\\s*+=\\s*+(.*)");
     private static final Pattern QUOTED = Pattern.compile("(?s)([\"'])(.*)\\1");
     private static final Pattern SECRET = Pattern.compile("(?i).*(PASS|SECRET|TOKEN|_KEY|DATABASE_URL).*");
     private static final Set<String> OF_CRON =
@@ -35,7 +36,7 @@ final class CrontabReader {
 
     private final String file;
     private final String user;
-    private final ZoneId zone;
+    private final String zone;
     private final Map<String, String> homes;
 
     private final Map<String, String> variables = new LinkedHashMap<>();
@@ -47,7 +48,7 @@ final class CrontabReader {
     CrontabReader(String file, String user, ZoneId zone, Map<String, String> homes) {
         this.file = file;
         this.user = user;
-        this.zone = zone;
+        this.zone = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
         this.homes = homes;
     }
 
@@ -73,6 +74,12 @@ final class CrontabReader {
         if (jobs.isEmpty()) {
             throw FailedException.usage("The crontab " + PrintableText.escaped(file) + " has no line that can become a job."
                     + (remarks.isEmpty() ? " Give another file." : "\n" + String.join("\n", remarks.lines(file))));
+        }
+        if (!hasUsers && jobs.stream().allMatch(job -> homes.containsKey(CronLine.possibleUser(lines.get(job.line - 1))))) {
+            remarks.add(
+                    Errors.WHOLE_FILE,
+                    "Each command begins with the name of a user. If that is a column of users, import the file from a"
+                            + " directory called cron.d.");
         }
         chooseKeys();
         return new CrontabImport(yaml(), remarks.lines(file));
@@ -108,22 +115,18 @@ final class CrontabReader {
             command(job, line, said);
             surroundings(job, hasUser ? line.user() : user, said);
             String yaml = job.yaml();
+            size += yaml.length();
+            if (size > JobFile.MOST_BYTES) {
+                throw tooLarge();
+            }
             Errors errors = new Errors();
             if (JobFileReader.read("jobs:\n" + yaml, true, errors).isEmpty()) {
                 throw new IllegalArgumentException(errors.first());
             }
-            size += yaml.length();
         } catch (IllegalArgumentException e) {
             remarks.add(number, "The line is dropped. " + e.getMessage());
             comments.add("# Line " + number + " of the crontab was dropped.");
             return;
-        }
-        if (size > YamlTree.MOST_EXPANDED / 4) {
-            throw tooLarge();
-        }
-        if (!hasUser && homes.containsKey(CronLine.possibleUser(text))) {
-            said.add("The command begins with the name of a user. If that is a column of users, import the file from a"
-                    + " directory called cron.d.");
         }
         said.forEach(remark -> remarks.add(number, remark));
         job.comments.addAll(comments);
@@ -167,7 +170,7 @@ final class CrontabReader {
                     + (options.containsKey(Setting.RESTART.name) ? "" : " Remove restart: never to have it restarted."));
         } else {
             job.settings.put(Setting.SCHEDULE.name, Yaml.quoted(line.schedule()));
-            job.set(Setting.ZONE, variables.getOrDefault("CRON_TZ", zone.getId()));
+            job.set(Setting.ZONE, variables.getOrDefault("CRON_TZ", zone));
         }
         unwrapped.ifPresent(wrapper -> options(job, wrapper, !isDaemon, said));
     }

@@ -26,6 +26,7 @@ final class JobFileReader {
     private final Map<String, Yaml.Text> keys = new HashMap<>();
     private final Set<Path> environmentFiles = new HashSet<>();
     private Section defaults = new Section();
+    private int words;
 
     private JobFileReader(boolean asRoot, Errors errors) {
         this.asRoot = asRoot;
@@ -96,6 +97,9 @@ final class JobFileReader {
 
     private void job(Yaml.Pair pair) {
         Yaml.Text name = pair.key();
+        if (errors.isFull()) {
+            return;
+        }
         if (name.text().startsWith("\u00a0")) {
             throw YamlSyntax.oddIndent(name.line());
         }
@@ -112,6 +116,9 @@ final class JobFileReader {
         JobEntry entry = new JobEntry(own, defaults, errors);
         JobDefinition job = entry.define(key(name, own.has(Setting.SCHEDULE)), name);
         jobs.add(job);
+        // A text that is split, or an alias, makes more strings than the tree has counted.
+        words += job.words().size() + job.preferredNodes().size() + job.avoidedNodes().size();
+        YamlTree.checkValues(words, name.line());
         if (asRoot) {
             if (job.user().isEmpty() && !entry.isWrong(Setting.USER)) {
                 errors.add(

@@ -10,6 +10,7 @@ import dev.highlander.spi.SpellingSuggestion;
 import dev.highlander.supervisor.Command;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Reads the values of a job's keys. Each method throws an {@link IllegalArgumentException} or a {@link Refusal}. */
 final class Values {
@@ -32,30 +32,39 @@ final class Values {
     static final String VARIABLE_RULE = "Use only letters, digits and _, and do not begin with a digit.";
     static final String SH = "/bin/sh";
 
+    /** Linux starts no program with an argument or a variable of 128 KiB. */
+    private static final int LONGEST = 100_000;
+
+    private static final int MOST_NODES = 100;
     private static final Pattern USER = Pattern.compile("[\\p{L}\\d_][\\p{L}\\d_.@\\\\$-]{0,255}");
     private static final Set<String> NOTHING = Set.of("", "~", "null", "Null", "NULL");
 
     private Values() {}
 
     static Yaml.Text text(Yaml.Pair given) {
-        String name = given.key().name();
         if (!(given.value() instanceof Yaml.Text text)) {
             throw new IllegalArgumentException(
                     "This key takes one value, not a list or a mapping. Put a value that begins with [ or { in quotes.");
         }
         if (text.text().isBlank() || (text.isPlain() && NOTHING.contains(text.text()))) {
-            throw new Refusal(given.key().line(), name + " has no value. Give one, or remove the line.");
+            throw new Refusal(given.key().line(), given.key().name() + " has no value. Give one, or remove the line.");
         }
         return checked(text);
     }
 
     private static Yaml.Text checked(Yaml.Text text) {
+        if (text.text().getBytes(StandardCharsets.UTF_8).length > LONGEST) {
+            throw new Refusal(text.line(), "The value has more than " + LONGEST + " bytes. Move it to a file of its own.");
+        }
         if (text.text().indexOf('\0') >= 0) {
             throw new Refusal(text.line(), "The value has a NUL character, which no program can be given. Remove it.");
         }
         if (text.isPlain() && !text.isMissing() && "\u201c\u201d\u201e\u2018\u2019".indexOf(text.text().charAt(0)) >= 0) {
             throw new Refusal(
                     text.line(), "The value is in curly quotes, which would become part of it. Use straight quotes.");
+        }
+        if (text.isPlain() && text.text().contains("\u00a0")) {
+            throw YamlSyntax.noBreakSpace(text.line());
         }
         return text;
     }
@@ -160,10 +169,13 @@ final class Values {
     }
 
     static List<String> nodes(Yaml.Pair given) {
-        Stream<String> names = given.value() instanceof Yaml.Items list
-                ? list.items().stream().map(item -> text(new Yaml.Pair(given.key(), item)).text())
-                : Stream.of(text(given).text().split(",", -1));
-        return names.map(name -> new Node(name.strip(), new UUID(0, 0)).name()).distinct().sorted().toList();
+        List<String> names = given.value() instanceof Yaml.Items list
+                ? list.items().stream().map(item -> text(new Yaml.Pair(given.key(), item)).text()).toList()
+                : List.of(text(given).text().split(",", MOST_NODES + 1));
+        if (names.size() > MOST_NODES) {
+            throw new IllegalArgumentException("The list is too long. Name at most " + MOST_NODES + " nodes.");
+        }
+        return names.stream().map(name -> new Node(name.strip(), new UUID(0, 0)).name()).distinct().sorted().toList();
     }
 
     static String user(String text) {
@@ -205,7 +217,10 @@ final class Values {
         try {
             return ZoneId.of(text);
         } catch (DateTimeException e) {
-            Set<String> known = ZoneId.getAvailableZoneIds();
+            // Comparing with all 600 zones would be slow for a file with many errors.
+            List<String> known = ZoneId.getAvailableZoneIds().stream()
+                    .filter(name -> Math.abs(name.length() - text.length()) <= 1)
+                    .toList();
             return known.stream()
                     .filter(text.replace(' ', '_')::equalsIgnoreCase)
                     .findFirst()

@@ -20,8 +20,14 @@ final class YamlSyntax {
     private static final Pattern SETTING = Pattern.compile("( *+(?:([\\w-]++):|-)[ \t]++)(\\S.*)");
     private static final Pattern BARE_SCHEDULE = Pattern.compile("(?i) *+schedule:[ \t]++(\\*[ \t/,]|@).*");
     private static final Pattern ODD_INDENT = Pattern.compile(" *+[\\h&&[^ ]]\\h*+[^#].*");
+    private static final Pattern BRACKETED = Pattern.compile("[^:]*+: ++[\\[{]");
+    private static final Pattern NO_SPACE = Pattern.compile(" *+[\\w-]++(:\\S| *+=)");
+    private static final Pattern ENVIRONMENT = Pattern.compile("(?i)environment[\"']? *+:");
     private static final Pattern COMMENT = Pattern.compile("[ \t]#( .*)?$");
     private static final Set<String> SHOWN = Set.of("schedule", "shell", "command", "on-change", "ready-when");
+
+    private static final String BRACKETS = "A list in [ ] or a mapping in { } is not valid here. Close it, and put quotes around each"
+            + " value that has one of # , : [ ] { } or begins with a sign, as in [echo, \"#1\"].";
 
     private final Errors errors;
     private String source;
@@ -85,31 +91,55 @@ final class YamlSyntax {
         if (ODD_INDENT.matcher(line(found)).matches()) {
             throw oddIndent(found);
         }
-        if (context.contains("flow") || context.contains("quoted scalar")) {
-            throw context.contains("flow")
-                    ? new Refusal(
-                            context.contains("node") ? found : begun,
-                            "A list in [ ] or a mapping in { } is not valid here. Close it, and put quotes around each"
-                                    + " value that has one of # , : [ ] { } or begins with a sign, as in [echo, \"#1\"].")
-                    : new Refusal(
-                            begun,
-                            context.contains("double")
-                                    ? "A \\ in double quotes begins an escape, and YAML does not know this one. Use"
-                                            + " single quotes, or write \\\\."
-                                    : "A quote is never closed. Add the closing quote.");
+        if (String.valueOf(e.getProblem()).contains("(TAB)")) {
+            throw new Refusal(found, "The line has a tab outside a value. Replace it with a space.");
         }
-        if (!context.contains("simple key") && quote(found)) {
-            return found;
+        if (context.contains("quoted scalar")) {
+            throw new Refusal(
+                    begun,
+                    context.contains("double")
+                            ? "A \\ in double quotes begins an escape, and YAML does not know this one. Use single quotes, or"
+                                    + " write \\\\."
+                            : "A quote is never closed. Add the closing quote.");
+        }
+        if (context.contains("flow")) {
+            throw new Refusal(context.contains("node") ? found : begun, BRACKETS);
+        }
+        int line = context.contains("simple key") ? begun : found;
+        if (quote(line)) {
+            return line;
+        }
+        if (BRACKETED.matcher(line(line)).lookingAt()) {
+            throw new Refusal(line, BRACKETS);
+        }
+        if (!CronLine.possibleUser(line(line)).isEmpty() || line(line).startsWith("*/")) {
+            throw new Refusal(line, "This is a line of a crontab. Convert the file with agent --import.");
+        }
+        // YAML takes KEY:VALUE for a text that goes on, and so fails in the next line.
+        for (int near = Math.max(1, line - 1); near <= line; near++) {
+            if (line(near).contains("\u00a0")) {
+                throw noBreakSpace(near);
+            }
+            if (line(near).startsWith("```")) {
+                throw new Refusal(near, "The line is a fence of Markdown. Remove the lines with ```.");
+            }
+            if (NO_SPACE.matcher(line(near)).lookingAt()) {
+                throw new Refusal(near, "The key has no colon and space after it. Write KEY: VALUE.");
+            }
         }
         throw new Refusal(
-                context.contains("simple key") ? begun : found,
-                "The line is not valid YAML here. Write KEY: VALUE with a space after the colon, indent it like the keys"
-                        + " beside it, and check the quotes in the lines above.");
+                line,
+                "The line is not valid YAML here. Write KEY: VALUE, indent it like the keys beside it, and check the quotes"
+                        + " in the lines above.");
     }
 
     static Refusal oddIndent(int line) {
         return new Refusal(
                 line, "The line is indented with a tab or a no-break space, which YAML forbids. Indent with spaces.");
+    }
+
+    static Refusal noBreakSpace(int line) {
+        return new Refusal(line, "The line has a no-break space, as text from a web page does. Replace it with a space.");
     }
 
     private String line(int number) {
@@ -128,7 +158,7 @@ final class YamlSyntax {
             if (indent <= environment && !content.isEmpty() && !content.startsWith("#")) {
                 environment = -1;
             }
-            if (environment < 0 && content.regionMatches(true, 0, "environment:", 0, 12)) {
+            if (environment < 0 && ENVIRONMENT.matcher(content).find()) {
                 environment = indent;
             }
             String next = line;

@@ -28,9 +28,6 @@ final class YamlTree {
     static final int MOST_LEVELS = 10;
     static final int MOST_EXPANDED = 8 << 20;
 
-    /** The parser copies its buffer whenever a value outgrows it, so a small one makes long values slow. */
-    private static final int BUFFER = 1 << 16;
-
     /** A value begins with a character that YAML takes for a tag or an alias. */
     static final class NeedsQuotes extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -56,7 +53,8 @@ final class YamlTree {
 
     private YamlTree(String source) {
         this.source = source;
-        LoadSettings settings = LoadSettings.builder().setBufferSize(Math.min(BUFFER, source.length() + 1)).build();
+        // The buffer takes the whole text, because the parser crashes if a full buffer ends inside a surrogate pair.
+        LoadSettings settings = LoadSettings.builder().setBufferSize(source.length() + 1).build();
         events = new Parse(settings).parseString(source).iterator();
     }
 
@@ -83,10 +81,7 @@ final class YamlTree {
 
     private Yaml value(NodeEvent event, int level) {
         int line = event.getStartMark().map(Mark::getLine).orElse(0) + 1;
-        if (++values > MOST_VALUES) {
-            throw new Refusal(
-                    line, "The file has more than " + MOST_VALUES + " keys and values. Split it among several agents.");
-        }
+        checkValues(++values, line);
         if (event instanceof AliasEvent alias) {
             Yaml known = anchors.get(alias.getAlias().getValue());
             if (known == null) {
@@ -101,6 +96,13 @@ final class YamlTree {
                 : collection((CollectionStartEvent) event, line, level);
         event.getAnchor().ifPresent(anchor -> anchors.put(anchor.getValue(), value));
         return value;
+    }
+
+    static void checkValues(int count, int line) {
+        if (count > MOST_VALUES) {
+            throw new Refusal(
+                    line, "The file has more than " + MOST_VALUES + " keys and values. Split it among several agents.");
+        }
     }
 
     static void checkSize(long size, int line) {
