@@ -16,13 +16,17 @@ import picocli.CommandLine;
 class ImportedFlagsTest {
     @Test
     void the_command_is_found_after_every_option_of_run(@TempDir Path directory) throws IOException {
-        List<String> lines = new CommandLine(new RunCommand()).getCommandSpec().options().stream()
-                .filter(option -> !option.usageHelp() && !option.versionHelp())
-                .map(option -> "@daily highlander run --key k" + option.longestName() + " " + option.longestName()
-                        + (option.arity().min() == 0 ? "" : " " + valueOf(option.longestName())) + " program word")
-                .toList();
+        List<String> lines = new CommandLine(new RunCommand())
+                .getCommandSpec().options().stream()
+                        .filter(option -> !option.usageHelp() && !option.versionHelp())
+                        .map(option ->
+                                "@daily highlander run --key k" + option.longestName() + " " + option.longestName()
+                                        + (option.arity().min() == 0 ? "" : " " + valueOf(option.longestName()))
+                                        + " program word")
+                        .toList();
 
-        String yaml = CrontabImport.of(Files.write(directory.resolve("tab"), lines), Optional.of("app")).yaml();
+        String yaml = CrontabImport.of(Files.write(directory.resolve("tab"), lines), Optional.of("app"))
+                .yaml();
 
         assertThat(yaml.lines().filter(line -> line.contains("shell: ")))
                 .hasSameSizeAs(lines)

@@ -12,7 +12,8 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 
 class PackagesTest {
-    private static final List<String> ORDER = List.of(".input", ".log", ".report", ".place", ".run", ".guard", ".jobfile", ".agent", "");
+    private static final List<String> ORDER =
+            List.of(".input", ".log", ".report", ".place", ".run", ".guard", ".jobfile", ".agent", "");
 
     private static final Pattern USE =
             Pattern.compile("dev\\.highlander\\.cli([.\\w]*) +-> dev\\.highlander\\.cli([.\\w]*) ");

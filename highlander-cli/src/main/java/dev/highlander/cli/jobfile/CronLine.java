@@ -84,7 +84,8 @@ record CronLine(String schedule, String user, String script, List<String> input)
             return command;
         }
         StringBuilder piped = new StringBuilder("printf '%s\\n'");
-        input.forEach(line -> piped.append(" '").append(line.replace("'", "'\\''")).append('\''));
+        input.forEach(
+                line -> piped.append(" '").append(line.replace("'", "'\\''")).append('\''));
         return piped + " | ( " + command + (command.contains("#") ? "\n)" : " )");
     }
 

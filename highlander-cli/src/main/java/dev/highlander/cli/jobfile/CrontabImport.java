@@ -38,8 +38,8 @@ public record CrontabImport(String yaml, List<String> remarks) {
         String text = TextFile.read(
                 source,
                 MOST_BYTES,
-                why -> FailedException.usage("The crontab " + PrintableText.escaped(file.toString()) + " can't be used: "
-                        + why + ". Give another file, or - for the output of crontab -l."));
+                why -> FailedException.usage("The crontab " + PrintableText.escaped(file.toString())
+                        + " can't be used: " + why + ". Give another file, or - for the output of crontab -l."));
         String path = source.toAbsolutePath().normalize().toString();
         String owner = path.matches(".*/(spool/cron(/crontabs|/tabs)?|etc/crontabs)/[^/]+")
                 ? String.valueOf(source.getFileName())
@@ -50,7 +50,8 @@ public record CrontabImport(String yaml, List<String> remarks) {
 
     /** The home directories of the local users. A home that does not exist is an empty text. */
     private static Map<String, String> homes() {
-        Map<String, String> homes = new HashMap<>(Map.of(System.getProperty("user.name"), System.getProperty("user.home")));
+        Map<String, String> homes =
+                new HashMap<>(Map.of(System.getProperty("user.name"), System.getProperty("user.home")));
         try {
             for (String line : Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1)) {
                 String[] fields = line.split(":", -1);

@@ -32,7 +32,8 @@ final class CrontabReader {
             OptionNames.ALL.stream().map(Settings::variable).collect(Collectors.toUnmodifiableSet());
 
     /** These options of {@code run} made up for what cron lacks. */
-    private static final Set<String> NEEDLESS = Set.of("once-per", "if-free", "quiet", "hide-credentials", "job-records");
+    private static final Set<String> NEEDLESS =
+            Set.of("once-per", "if-free", "quiet", "hide-credentials", "job-records");
 
     private final String file;
     private final String user;
@@ -72,10 +73,12 @@ final class CrontabReader {
             }
         }
         if (jobs.isEmpty()) {
-            throw FailedException.usage("The crontab " + PrintableText.escaped(file) + " has no line that can become a job."
+            throw FailedException.usage("The crontab " + PrintableText.escaped(file)
+                    + " has no line that can become a job."
                     + (remarks.isEmpty() ? " Give another file." : "\n" + String.join("\n", remarks.lines(file))));
         }
-        if (!hasUsers && jobs.stream().allMatch(job -> homes.containsKey(CronLine.possibleUser(lines.get(job.line - 1))))) {
+        if (!hasUsers
+                && jobs.stream().allMatch(job -> homes.containsKey(CronLine.possibleUser(lines.get(job.line - 1))))) {
             remarks.add(
                     Errors.WHOLE_FILE,
                     "Each command begins with the name of a user. If that is a column of users, import the file from a"
@@ -89,7 +92,8 @@ final class CrontabReader {
         Matcher quoted = QUOTED.matcher(typed);
         String value = quoted.matches() ? quoted.group(2) : typed;
         if (!Values.VARIABLE.matcher(name).matches()) {
-            remarks.add(line, "The variable is dropped, because its name is not valid in a shell. " + Values.VARIABLE_RULE);
+            remarks.add(
+                    line, "The variable is dropped, because its name is not valid in a shell. " + Values.VARIABLE_RULE);
         } else if (OF_CRON.contains(name)) {
             remarks.add(
                     line,
@@ -100,9 +104,11 @@ final class CrontabReader {
         } else {
             variables.put(name, value);
             if (OF_RUN.contains(name)) {
-                remarks.add(line, name + " is left out of the jobs' environment, because it is an option of highlander.");
+                remarks.add(
+                        line, name + " is left out of the jobs' environment, because it is an option of highlander.");
             } else if (SECRET.matcher(name).matches()) {
-                remarks.add(line, name + " may be a secret, and is now in the job file. Move it to an environment-file.");
+                remarks.add(
+                        line, name + " may be a secret, and is now in the job file. Move it to an environment-file.");
             }
         }
     }
@@ -141,33 +147,39 @@ final class CrontabReader {
                     + " can't read. Write the job by hand, with the same key.");
         }
         if (unwrapped.isEmpty() && line.isAtReboot()) {
-            throw new IllegalArgumentException("@reboot runs on every machine, and a job on one. Leave it to cron, or add a"
-                    + " job without a schedule if it is a daemon that must run once.");
+            throw new IllegalArgumentException(
+                    "@reboot runs on every machine, and a job on one. Leave it to cron, or add a"
+                            + " job without a schedule if it is a daemon that must run once.");
         }
         Map<String, String> options = unwrapped.map(Unwrapped::options).orElse(Map.of());
         boolean isDaemon = line.isAtReboot() || "always".equalsIgnoreCase(options.get(Setting.RESTART.name));
         String script = unwrapped.map(Unwrapped::script).orElse(line.script());
         if (script.matches("(?s).*[^&\\\\]&")) {
             script = script.substring(0, script.length() - 1).strip();
-            said.add("The & at the end is dropped, because the agent stops the processes that a command leaves behind.");
+            said.add(
+                    "The & at the end is dropped, because the agent stops the processes that a command leaves behind.");
         }
         job.key = options.getOrDefault("key", CronLine.name(script));
         job.hasGivenKey = unwrapped.isPresent();
         if (!line.input().isEmpty()) {
-            said.add("Cron ends the command at the first %, and makes the rest its input. The job does the same, so check"
-                    + " it if you meant \\%.");
+            said.add(
+                    "Cron ends the command at the first %, and makes the rest its input. The job does the same, so check"
+                            + " it if you meant \\%.");
         }
         script = line.withInput(script);
         String shell = variables.getOrDefault("SHELL", Values.SH);
         if (shell.equals(Values.SH)) {
             job.set(Setting.SHELL, script);
         } else {
-            job.settings.put(Setting.COMMAND.name, "[" + ImportedJob.scalar(shell) + ", -c, " + Yaml.quoted(script) + "]");
+            job.settings.put(
+                    Setting.COMMAND.name, "[" + ImportedJob.scalar(shell) + ", -c, " + Yaml.quoted(script) + "]");
         }
         if (isDaemon) {
             job.set(Setting.RESTART, "never"); // the default of highlander run
             said.add("The line becomes a daemon without a schedule."
-                    + (options.containsKey(Setting.RESTART.name) ? "" : " Remove restart: never to have it restarted."));
+                    + (options.containsKey(Setting.RESTART.name)
+                            ? ""
+                            : " Remove restart: never to have it restarted."));
         } else {
             job.settings.put(Setting.SCHEDULE.name, Yaml.quoted(line.schedule()));
             job.set(Setting.ZONE, variables.getOrDefault("CRON_TZ", zone));
@@ -225,7 +237,8 @@ final class CrontabReader {
             List<String> own = List.of(Setting.SHELL, Setting.COMMAND, Setting.SCHEDULE, Setting.USER).stream()
                     .map(setting -> job.settings.getOrDefault(setting.name, ""))
                     .toList();
-            String base = (job.key.matches("[^#].{0,39}") ? job.key : "job") + "-" + JobEntry.hash(own).substring(0, 4);
+            String base = (job.key.matches("[^#].{0,39}") ? job.key : "job") + "-"
+                    + JobEntry.hash(own).substring(0, 4);
             job.key = base;
             for (int count = 2; !taken.add(look(job.key)); count++) {
                 job.key = base + "-" + count;
@@ -248,7 +261,8 @@ final class CrontabReader {
         for (Setting<?> setting : List.of(Setting.USER, Setting.WORKING_DIRECTORY, Setting.ZONE)) {
             share(setting.name, jobs.stream().map(job -> job.settings).toList(), defaults.settings);
         }
-        List<Map<String, String>> environments = jobs.stream().map(job -> job.environment).toList();
+        List<Map<String, String>> environments =
+                jobs.stream().map(job -> job.environment).toList();
         variables.keySet().forEach(name -> share(name, environments, defaults.environment));
         String shared = defaults.body("  ");
         String yaml = (shared.isEmpty() ? "" : "defaults:\n" + shared + "\n")

@@ -146,7 +146,8 @@ public final class EnvironmentFile {
     }
 
     private Refusal wrong(int place, String what, String remedy) {
-        int line = 1 + (int) text.chars().limit(place).filter(next -> next == '\n').count();
+        int line =
+                1 + (int) text.chars().limit(place).filter(next -> next == '\n').count();
         return new Refusal(line, "has " + what + " in line " + line + ". " + remedy);
     }
 }

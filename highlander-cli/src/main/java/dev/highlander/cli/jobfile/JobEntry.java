@@ -49,8 +49,10 @@ final class JobEntry {
     /** Returns the job. It is incomplete if errors were added. */
     JobDefinition define(Key key, Yaml.Text name) {
         check(name);
-        List<String> words = hashed(own.get(Setting.COMMAND).or(() -> own.get(Setting.SHELL)).orElse(List.of()));
-        Map<String, String> environment = new TreeMap<>(defaults.get(Setting.ENVIRONMENT).orElse(Map.of()));
+        List<String> words =
+                hashed(own.get(Setting.COMMAND).or(() -> own.get(Setting.SHELL)).orElse(List.of()));
+        Map<String, String> environment =
+                new TreeMap<>(defaults.get(Setting.ENVIRONMENT).orElse(Map.of()));
         if (own.has(Setting.ENVIRONMENT) && own.get(Setting.ENVIRONMENT).isEmpty()) {
             environment.clear();
         }
@@ -90,7 +92,8 @@ final class JobEntry {
         if (!own.has(Setting.COMMAND) && !own.has(Setting.SHELL)) {
             errors.add(
                     name.line(),
-                    "The job " + Section.shown(name) + " has nothing to run. Add command: [PROGRAM, ARGUMENT] or shell: SCRIPT.");
+                    "The job " + Section.shown(name)
+                            + " has nothing to run. Add command: [PROGRAM, ARGUMENT] or shell: SCRIPT.");
         } else if (own.has(Setting.COMMAND) && own.has(Setting.SHELL)) {
             errors.add(
                     own.line(Setting.SHELL),
@@ -119,7 +122,9 @@ final class JobEntry {
         if (given.isIdle(Setting.BACKOFF.name) && own.has(Setting.BACKOFF)) {
             refuse(Setting.BACKOFF, "has no meaning with restart: never. Remove one of them.");
         }
-        if (given.isIdle(Setting.READY_TIMEOUT.name) && own.has(Setting.READY_TIMEOUT) && !isWrong(Setting.READY_WHEN)) {
+        if (given.isIdle(Setting.READY_TIMEOUT.name)
+                && own.has(Setting.READY_TIMEOUT)
+                && !isWrong(Setting.READY_WHEN)) {
             refuse(Setting.READY_TIMEOUT, "has no meaning without ready-when. Give both, or remove it.");
         }
         return values.keySet().removeIf(given::isIdle) ? ChildOptions.of(values) : given;
@@ -150,7 +155,10 @@ final class JobEntry {
             meaning.add(String.valueOf(list.size()));
             list.forEach(item -> meaning.add(item.toString()));
         } else {
-            meaning.add(value instanceof Optional<?> optional ? optional.map(Object::toString).orElse("") : String.valueOf(value));
+            meaning.add(
+                    value instanceof Optional<?> optional
+                            ? optional.map(Object::toString).orElse("")
+                            : String.valueOf(value));
         }
         return value;
     }

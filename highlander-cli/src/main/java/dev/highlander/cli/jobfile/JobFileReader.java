@@ -18,7 +18,8 @@ final class JobFileReader {
 
     private static final String JOBS = "jobs";
     private static final String DEFAULTS = "defaults";
-    private static final String FORM = "Write jobs:, below it the key of each job and a colon, and below that its command.";
+    private static final String FORM =
+            "Write jobs:, below it the key of each job and a colon, and below that its command.";
 
     private final boolean asRoot;
     private final Errors errors;
@@ -68,10 +69,14 @@ final class JobFileReader {
         }
         Yaml.Pair all = parts.get(JOBS);
         int line = all == null ? root.line() : all.key().line();
-        if (all != null && all.value() instanceof Yaml.Items list && !list.items().isEmpty()) {
+        if (all != null
+                && all.value() instanceof Yaml.Items list
+                && !list.items().isEmpty()) {
             throw new Refusal(line, "jobs is a list, and must be a mapping without dashes. " + FORM);
         }
-        if (all == null || !(all.value() instanceof Yaml.Pairs entries) || entries.pairs().isEmpty()) {
+        if (all == null
+                || !(all.value() instanceof Yaml.Pairs entries)
+                || entries.pairs().isEmpty()) {
             throw new Refusal(line, "The file has no jobs. " + FORM);
         }
         int count = entries.pairs().size();
@@ -86,7 +91,9 @@ final class JobFileReader {
         if (value instanceof Yaml.Pairs mapping) {
             defaults = new Section(mapping, defaults, errors);
         } else if (!(value instanceof Yaml.Text text && text.isMissing())) {
-            errors.add(value.line(), "defaults is not a mapping. Write KEY: VALUE below it, with a space after the colon.");
+            errors.add(
+                    value.line(),
+                    "defaults is not a mapping. Write KEY: VALUE below it, with a space after the colon.");
         }
         for (Setting<?> setting : Setting.WITHOUT_DEFAULT) {
             if (defaults.has(setting)) {
@@ -117,7 +124,9 @@ final class JobFileReader {
         JobDefinition job = entry.define(key(name, own.has(Setting.SCHEDULE)), name);
         jobs.add(job);
         // A text that is split, or an alias, makes more strings than the tree has counted.
-        words += job.words().size() + job.preferredNodes().size() + job.avoidedNodes().size();
+        words += job.words().size()
+                + job.preferredNodes().size()
+                + job.avoidedNodes().size();
         YamlTree.checkValues(words, name.line());
         if (asRoot) {
             if (job.user().isEmpty() && !entry.isWrong(Setting.USER)) {
@@ -135,7 +144,9 @@ final class JobFileReader {
         try {
             Key key = Key.parse(name.text());
             if (isScheduled && !(key instanceof Key.Named)) {
-                errors.add(name.line(), "The key of a scheduled command is also its name, so it can't be a number. Use a text.");
+                errors.add(
+                        name.line(),
+                        "The key of a scheduled command is also its name, so it can't be a number. Use a text.");
             }
             Yaml.Text earlier = keys.putIfAbsent(look(key), name);
             if (earlier != null) {

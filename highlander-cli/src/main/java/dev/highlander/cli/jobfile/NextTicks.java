@@ -20,7 +20,9 @@ public final class NextTicks {
         for (JobDefinition job : file.jobs()) {
             text.append(job.key())
                     .append(": ")
-                    .append(job.timing().map(timing -> timing.schedule().toString()).orElse("daemon"))
+                    .append(job.timing()
+                            .map(timing -> timing.schedule().toString())
+                            .orElse("daemon"))
                     .append(job.user().map(user -> ", as " + user).orElse(""))
                     .append('\n');
             job.timing().ifPresent(timing -> ticks(timing.schedule(), now, text));

@@ -56,7 +56,8 @@ final class RootOnly {
     private static Optional<String> problemOf(Path path) throws IOException {
         String shown = PrintableText.escaped(path.toString());
         if (number(path, "unix:uid") != 0) {
-            return Optional.of(shown + " belongs to " + Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName()
+            return Optional.of(shown + " belongs to "
+                    + Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName()
                     + ". Give it to root, or move the file to a directory such as /etc/highlander.");
         }
         int mode = number(path, "unix:mode");

@@ -1,11 +1,11 @@
 package dev.highlander.cli.jobfile;
 
+import dev.highlander.Location;
 import dev.highlander.cli.guard.GuardOptions;
 import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.Durations;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.job.JobSpec;
-import dev.highlander.Location;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,15 +31,20 @@ final class Setting<T> {
 
     static final Map<String, Setting<?>> BY_NAME = new LinkedHashMap<>();
 
-    static final Setting<List<String>> COMMAND = new Setting<>("command", Scope.ALL, (given, errors) -> Values.command(given));
-    static final Setting<List<String>> SHELL = new Setting<>("shell", Scope.ALL, (given, errors) -> Values.shell(given));
+    static final Setting<List<String>> COMMAND =
+            new Setting<>("command", Scope.ALL, (given, errors) -> Values.command(given));
+    static final Setting<List<String>> SHELL =
+            new Setting<>("shell", Scope.ALL, (given, errors) -> Values.shell(given));
     static final Setting<String> USER = text("user", Scope.ALL, Values::user);
-    static final Setting<Map<String, String>> ENVIRONMENT = new Setting<>("environment", Scope.ALL, Values::environment);
+    static final Setting<Map<String, String>> ENVIRONMENT =
+            new Setting<>("environment", Scope.ALL, Values::environment);
     static final Setting<Path> ENVIRONMENT_FILE = text("environment-file", Scope.ALL, Values::path);
     static final Setting<Path> WORKING_DIRECTORY = text("working-directory", Scope.ALL, Values::path);
     static final Setting<Boolean> KEEP_OUTPUT = text("keep-output", Scope.ALL, Values::flag);
-    static final Setting<List<String>> PREFERRED_NODES = new Setting<>("preferred-nodes", Scope.ALL, (given, errors) -> Values.nodes(given));
-    static final Setting<List<String>> AVOIDED_NODES = new Setting<>("avoided-nodes", Scope.ALL, (given, errors) -> Values.nodes(given));
+    static final Setting<List<String>> PREFERRED_NODES =
+            new Setting<>("preferred-nodes", Scope.ALL, (given, errors) -> Values.nodes(given));
+    static final Setting<List<String>> AVOIDED_NODES =
+            new Setting<>("avoided-nodes", Scope.ALL, (given, errors) -> Values.nodes(given));
     static final Setting<Boolean> ON_LOSS = text("on-loss", Scope.ALL, GuardOptions::killsOnLoss);
 
     static final Setting<String> SCHEDULE = text("schedule", Scope.SCHEDULED, Values::schedule);
@@ -77,13 +82,17 @@ final class Setting<T> {
     }
 
     private static <T> Setting<T> text(String name, Scope scope, Function<String, T> reader) {
-        return new Setting<>(name, scope, (given, errors) -> reader.apply(Values.text(given).text().strip()));
+        return new Setting<>(
+                name,
+                scope,
+                (given, errors) -> reader.apply(Values.text(given).text().strip()));
     }
 
     private static Setting<String> child(String name, Scope scope) {
         return new Setting<>(name, scope, (given, errors) -> {
             boolean isScript = name.equals("on-change") || name.equals("ready-when");
-            String text = isScript ? Values.script(given) : Values.text(given).text().strip();
+            String text =
+                    isScript ? Values.script(given) : Values.text(given).text().strip();
             var unused = ChildOptions.of(Map.of(name, text));
             return text;
         });

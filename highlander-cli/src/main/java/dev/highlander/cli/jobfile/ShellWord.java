@@ -74,7 +74,8 @@ record ShellWord(String text, Kind kind, int start, int end) {
                 text.append(next);
             }
         }
-        return new ShellWord(text.toString(), quote != 0 ? Kind.OPEN : expands ? Kind.EXPANDED : Kind.LITERAL, start, at);
+        return new ShellWord(
+                text.toString(), quote != 0 ? Kind.OPEN : expands ? Kind.EXPANDED : Kind.LITERAL, start, at);
     }
 
     static boolean hasOpenQuote(String line) {

@@ -54,7 +54,9 @@ record Unwrapped(String script, Map<String, String> options, boolean isWhole) {
         }
         Map<String, String> options = new TreeMap<>();
         int at = first + 2;
-        while (at < words.size() && words.get(at).isWord() && words.get(at).text().startsWith("-")) {
+        while (at < words.size()
+                && words.get(at).isWord()
+                && words.get(at).text().startsWith("-")) {
             ShellWord word = words.get(at++);
             if (word.text().equals("--")) {
                 break;
@@ -81,12 +83,15 @@ record Unwrapped(String script, Map<String, String> options, boolean isWhole) {
         if (at >= words.size() || !words.get(at).isWord() || !options.containsKey("key")) {
             return Optional.empty();
         }
-        String rest = script.substring(0, words.get(first).start()) + script.substring(words.get(at).start());
+        String rest = script.substring(0, words.get(first).start())
+                + script.substring(words.get(at).start());
         return Optional.of(new Unwrapped(rest, options, first == 0));
     }
 
     /** A substitution without quotes may go on in the next word. */
     private static boolean isWholeValue(ShellWord word) {
-        return word.isLiteral() || (word.isWord() && word.text().chars().filter(next -> next == '`').count() % 2 == 0);
+        return word.isLiteral()
+                || (word.isWord()
+                        && word.text().chars().filter(next -> next == '`').count() % 2 == 0);
     }
 }

@@ -54,12 +54,15 @@ final class Values {
 
     private static Yaml.Text checked(Yaml.Text text) {
         if (text.text().getBytes(StandardCharsets.UTF_8).length > LONGEST) {
-            throw new Refusal(text.line(), "The value has more than " + LONGEST + " bytes. Move it to a file of its own.");
+            throw new Refusal(
+                    text.line(), "The value has more than " + LONGEST + " bytes. Move it to a file of its own.");
         }
         if (text.text().indexOf('\0') >= 0) {
             throw new Refusal(text.line(), "The value has a NUL character, which no program can be given. Remove it.");
         }
-        if (text.isPlain() && !text.isMissing() && "\u201c\u201d\u201e\u2018\u2019".indexOf(text.text().charAt(0)) >= 0) {
+        if (text.isPlain()
+                && !text.isMissing()
+                && "\u201c\u201d\u201e\u2018\u2019".indexOf(text.text().charAt(0)) >= 0) {
             throw new Refusal(
                     text.line(), "The value is in curly quotes, which would become part of it. Use straight quotes.");
         }
@@ -72,8 +75,7 @@ final class Values {
     /** Whether a comment seems to be the rest of the value: it begins inside quotes, or no space follows its #. */
     private static boolean isCut(Yaml.Text text) {
         String comment = text.comment().strip();
-        return !comment.isEmpty()
-                && (!comment.matches("#+(\\s.*)?") || ShellWord.hasOpenQuote(text.text()));
+        return !comment.isEmpty() && (!comment.matches("#+(\\s.*)?") || ShellWord.hasOpenQuote(text.text()));
     }
 
     private static String uncut(Yaml.Text text, String before) {
@@ -100,8 +102,9 @@ final class Values {
                 : split(script(given).strip());
         var unused = Command.of(words.toArray(new String[0]));
         if (words.size() == 1 && words.get(0).matches("(?s)[^/ ]+ .*|.* [-/].*")) {
-            throw new IllegalArgumentException("The list has one item, so its spaces would be part of the program's name."
-                    + " Put a comma between the words, or remove the brackets.");
+            throw new IllegalArgumentException(
+                    "The list has one item, so its spaces would be part of the program's name."
+                            + " Put a comma between the words, or remove the brackets.");
         }
         return words;
     }
@@ -159,23 +162,31 @@ final class Values {
         }
         if (isCut(text)) {
             throw new Refusal(
-                    line, "YAML takes the # for a comment, and cuts the value of a variable there. Put the value in quotes.");
+                    line,
+                    "YAML takes the # for a comment, and cuts the value of a variable there. Put the value in quotes.");
         }
         if (text.isMissing()) {
             throw new Refusal(
-                    line, "A variable has no value. Write \"\" for an empty one, and put a value with a comma in quotes.");
+                    line,
+                    "A variable has no value. Write \"\" for an empty one, and put a value with a comma in quotes.");
         }
         return checked(text).text();
     }
 
     static List<String> nodes(Yaml.Pair given) {
         List<String> names = given.value() instanceof Yaml.Items list
-                ? list.items().stream().map(item -> text(new Yaml.Pair(given.key(), item)).text()).toList()
+                ? list.items().stream()
+                        .map(item -> text(new Yaml.Pair(given.key(), item)).text())
+                        .toList()
                 : List.of(text(given).text().split(",", MOST_NODES + 1));
         if (names.size() > MOST_NODES) {
             throw new IllegalArgumentException("The list is too long. Name at most " + MOST_NODES + " nodes.");
         }
-        return names.stream().map(name -> new Node(name.strip(), new UUID(0, 0)).name()).distinct().sorted().toList();
+        return names.stream()
+                .map(name -> new Node(name.strip(), new UUID(0, 0)).name())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     static String user(String text) {

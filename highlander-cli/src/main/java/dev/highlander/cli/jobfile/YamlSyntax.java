@@ -26,8 +26,9 @@ final class YamlSyntax {
     private static final Pattern COMMENT = Pattern.compile("[ \t]#( .*)?$");
     private static final Set<String> SHOWN = Set.of("schedule", "shell", "command", "on-change", "ready-when");
 
-    private static final String BRACKETS = "A list in [ ] or a mapping in { } is not valid here. Close it, and put quotes around each"
-            + " value that has one of # , : [ ] { } or begins with a sign, as in [echo, \"#1\"].";
+    private static final String BRACKETS =
+            "A list in [ ] or a mapping in { } is not valid here. Close it, and put quotes around each"
+                    + " value that has one of # , : [ ] { } or begins with a sign, as in [echo, \"#1\"].";
 
     private final Errors errors;
     private String source;
@@ -139,7 +140,8 @@ final class YamlSyntax {
     }
 
     static Refusal noBreakSpace(int line) {
-        return new Refusal(line, "The line has a no-break space, as text from a web page does. Replace it with a space.");
+        return new Refusal(
+                line, "The line has a no-break space, as text from a web page does. Replace it with a space.");
     }
 
     private String line(int number) {
@@ -203,7 +205,8 @@ final class YamlSyntax {
             }
         }
         if (close >= 0 || "*@`%!,".indexOf(first) >= 0 || (value.length() > 2 && "&|>".indexOf(first) >= 0)) {
-            return Optional.of("begins with " + (isShown ? String.valueOf(first) : "a sign that has a meaning in YAML"));
+            return Optional.of(
+                    "begins with " + (isShown ? String.valueOf(first) : "a sign that has a meaning in YAML"));
         }
         return value.contains(": ") || value.endsWith(":")
                 ? Optional.of("has a colon at the end of a word")

@@ -54,7 +54,8 @@ final class YamlTree {
     private YamlTree(String source) {
         this.source = source;
         // The buffer takes the whole text, because the parser crashes if a full buffer ends inside a surrogate pair.
-        LoadSettings settings = LoadSettings.builder().setBufferSize(source.length() + 1).build();
+        LoadSettings settings =
+                LoadSettings.builder().setBufferSize(source.length() + 1).build();
         events = new Parse(settings).parseString(source).iterator();
     }
 
@@ -119,7 +120,8 @@ final class YamlTree {
         if (scalar.getTag().filter(tag -> !tag.equals("tag:yaml.org,2002:str")).isPresent()) {
             throw new NeedsQuotes(line);
         }
-        Yaml.Text text = new Yaml.Text(line, scalar.getValue(), scalar.isPlain(), scalar.isPlain() ? comment(scalar) : "");
+        Yaml.Text text =
+                new Yaml.Text(line, scalar.getValue(), scalar.isPlain(), scalar.isPlain() ? comment(scalar) : "");
         size += text.size();
         return text;
     }
@@ -143,7 +145,8 @@ final class YamlTree {
         if (level > MOST_LEVELS) {
             throw new Refusal(
                     line,
-                    "The file is nested more than " + MOST_LEVELS + " levels deep. Check its brackets and indentation.");
+                    "The file is nested more than " + MOST_LEVELS
+                            + " levels deep. Check its brackets and indentation.");
         }
         long before = size;
         size += Yaml.OVERHEAD;
@@ -174,7 +177,8 @@ final class YamlTree {
         pairs.forEach(pair -> present.add(pair.key().text()));
         for (Yaml other : merged) {
             if (!(other instanceof Yaml.Pairs mapping)) {
-                throw new Refusal(other.line(), "<< can only merge a mapping. Write <<: *NAME, with the anchor of one.");
+                throw new Refusal(
+                        other.line(), "<< can only merge a mapping. Write <<: *NAME, with the anchor of one.");
             }
             List<Yaml.Pair> missing = mapping.pairs().stream()
                     .filter(pair -> !present.contains(pair.key().text()))

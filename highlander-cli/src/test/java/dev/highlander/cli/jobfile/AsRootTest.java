@@ -83,7 +83,8 @@ class AsRootTest {
         mode(open, "1777");
         giveAway(middle);
         assertThat(errors(link)).contains(middle + " belongs to 4711");
-        assertThat(errors(Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop")))).contains("form a loop");
+        assertThat(errors(Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"))))
+                .contains("form a loop");
     }
 
     @Test
@@ -91,11 +92,16 @@ class AsRootTest {
         Path variables = directory.resolve("env");
         Files.writeString(file, JOBS + "    environment-file: " + variables + "\n");
         assertThat(errors(file)).as("while it is missing").isEmpty();
-        assertThatIOException().isThrownBy(() -> EnvironmentFile.read(variables, true)).withMessageContaining("no such file");
-        assertThat(EnvironmentFile.read(mode(Files.writeString(variables, "A=b"), "600"), true)).containsEntry("A", "b");
+        assertThatIOException()
+                .isThrownBy(() -> EnvironmentFile.read(variables, true))
+                .withMessageContaining("no such file");
+        assertThat(EnvironmentFile.read(mode(Files.writeString(variables, "A=b"), "600"), true))
+                .containsEntry("A", "b");
         giveAway(variables);
 
         assertThat(errors(file)).contains(":5: The environment file " + variables, "belongs to 4711");
-        assertThatIOException().isThrownBy(() -> EnvironmentFile.read(variables, true)).withMessageContaining("belongs to 4711");
+        assertThatIOException()
+                .isThrownBy(() -> EnvironmentFile.read(variables, true))
+                .withMessageContaining("belongs to 4711");
     }
 }

@@ -24,7 +24,8 @@ class CrontabImportTest {
     private Path directory;
 
     private static CrontabImport convert(String crontab) {
-        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo"), Map.of("app", "/home/app")).read(crontab, false);
+        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo"), Map.of("app", "/home/app"))
+                .read(crontab, false);
     }
 
     private List<JobDefinition> jobs(CrontabImport imported) throws IOException {
@@ -35,7 +36,8 @@ class CrontabImportTest {
 
     private Map<String, String> scripts(String crontab) throws IOException {
         return jobs(convert(crontab)).stream()
-                .collect(Collectors.toMap(job -> job.key().toString(), job -> job.words().get(2)));
+                .collect(Collectors.toMap(
+                        job -> job.key().toString(), job -> job.words().get(2)));
     }
 
     @Test
@@ -104,12 +106,18 @@ class CrontabImportTest {
 
     @Test
     void the_user_comes_from_the_column_the_option_or_the_spool() throws IOException {
-        assertThat(users("cron.d/app", "@daily www-data x\n", Optional.of("given"))).containsExactly("www-data");
-        assertThat(users("copy", "@daily root x\n@daily app y\n", Optional.empty())).containsExactly("root", "app");
+        assertThat(users("cron.d/app", "@daily www-data x\n", Optional.of("given")))
+                .containsExactly("www-data");
+        assertThat(users("copy", "@daily root x\n@daily app y\n", Optional.empty()))
+                .containsExactly("root", "app");
         assertThat(users("mine", "@daily x y\n", Optional.of("given"))).containsExactly("given");
         assertThat(users("mine", "@daily x y\n", Optional.empty())).containsExactly(System.getProperty("user.name"));
-        assertThat(users("spool/cron/crontabs/ann", "@daily x y\n", Optional.empty())).containsExactly("ann");
-        assertThat(convert("@daily app /opt/x\n").remarks()).singleElement().asString().contains("column of users");
+        assertThat(users("spool/cron/crontabs/ann", "@daily x y\n", Optional.empty()))
+                .containsExactly("ann");
+        assertThat(convert("@daily app /opt/x\n").remarks())
+                .singleElement()
+                .asString()
+                .contains("column of users");
     }
 
     private List<String> users(String name, String crontab, Optional<String> user) throws IOException {
@@ -122,7 +130,8 @@ class CrontabImportTest {
 
     @Test
     void the_text_after_a_percent_sign_is_the_input_of_the_command() throws Exception {
-        JobDefinition job = jobs(convert("@daily echo 5\\%; cat # all%it's%%$HOME 9\\%%\n")).get(0);
+        JobDefinition job =
+                jobs(convert("@daily echo 5\\%; cat # all%it's%%$HOME 9\\%%\n")).get(0);
 
         Process shell = new ProcessBuilder(job.words()).start();
         assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8)).isEqualTo("5%\nit's\n\n$HOME 9%\n");
@@ -145,7 +154,8 @@ class CrontabImportTest {
         assertThat(scripts).containsEntry("backup", "cd /srv && ./other");
         assertThat(scripts.keySet())
                 .map(key -> key.replaceFirst("-\\p{XDigit}{4}$", "-*"))
-                .containsExactlyInAnyOrder("run-parts-cron-daily", "clean-up", "sync-*", "sync-*", "backup-*", "backup");
+                .containsExactlyInAnyOrder(
+                        "run-parts-cron-daily", "clean-up", "sync-*", "sync-*", "backup-*", "backup");
     }
 
     @Test
@@ -153,7 +163,9 @@ class CrontabImportTest {
         CrontabImport imported = convert("@daily highlander run --key k a\n".repeat(3));
 
         assertThat(jobs(imported)).hasSize(3);
-        assertThat(imported.remarks()).filteredOn(remark -> remark.contains("at the same time")).hasSize(2);
+        assertThat(imported.remarks())
+                .filteredOn(remark -> remark.contains("at the same time"))
+                .hasSize(2);
     }
 
     @Test
@@ -173,11 +185,43 @@ class CrontabImportTest {
     @Test
     void every_import_is_a_valid_job_file_with_the_same_commands() throws IOException {
         List<String> parts = List.of(
-                "a", "no", " ", " #", ": ", "'", "\"", "\\", "*", "[", "{", "!", "@", "-", "$x", "\t", "\u001b", "\u0085",
-                "\u2028", "\ufeff", "\u00e4", "\ud83d\ude00", "|", ";", "~", "null", "<<", "/", ",", "=", "\u201c");
+                "a",
+                "no",
+                " ",
+                " #",
+                ": ",
+                "'",
+                "\"",
+                "\\",
+                "*",
+                "[",
+                "{",
+                "!",
+                "@",
+                "-",
+                "$x",
+                "\t",
+                "\u001b",
+                "\u0085",
+                "\u2028",
+                "\ufeff",
+                "\u00e4",
+                "\ud83d\ude00",
+                "|",
+                ";",
+                "~",
+                "null",
+                "<<",
+                "/",
+                ",",
+                "=",
+                "\u201c");
         Random random = new Random(44);
         for (int round = 0; round < 200; round++) {
-            String text = random.ints(6, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining()).strip();
+            String text = random.ints(6, 0, parts.size())
+                    .mapToObj(parts::get)
+                    .collect(Collectors.joining())
+                    .strip();
             String quoted = "'" + text.replace("'", "") + "'";
 
             List<JobDefinition> jobs = jobs(convert("#" + text + "\nV=\"" + text + "\"\n@daily " + text + " x\n" + text

@@ -54,8 +54,15 @@ class EnvironmentFileTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "hunter2", "A: hunter2", "hunter2+x==", "=hunter2", "A='hunter2", "A=\"hunter2\\", "A='x' hunter2",
-                "A=x #hunter2", "A=hunter2\0"
+                "hunter2",
+                "A: hunter2",
+                "hunter2+x==",
+                "=hunter2",
+                "A='hunter2",
+                "A=\"hunter2\\",
+                "A='x' hunter2",
+                "A=x #hunter2",
+                "A=hunter2\0"
             })
     void a_wrong_line_is_named_but_not_shown(String line) {
         assertThatIOException()

@@ -38,7 +38,9 @@ class JobFileTest {
     private List<String> errors(String text) throws IOException {
         JobFile file = read(text.getBytes(StandardCharsets.UTF_8));
         assertThat(file.jobs()).isEmpty();
-        return file.errors().stream().map(error -> error.replace(directory + "/", "")).toList();
+        return file.errors().stream()
+                .map(error -> error.replace(directory + "/", ""))
+                .toList();
     }
 
     private List<JobDefinition> jobs(String text) throws IOException {
@@ -88,7 +90,10 @@ class JobFileTest {
 
     @Test
     void the_page_has_every_key() throws IOException {
-        assertThat(page()).contains(Setting.BY_NAME.keySet().stream().map(name -> "`" + name + "`").toList());
+        assertThat(page())
+                .contains(Setting.BY_NAME.keySet().stream()
+                        .map(name -> "`" + name + "`")
+                        .toList());
     }
 
     @Test
@@ -113,8 +118,7 @@ class JobFileTest {
                 command: [x, no, 027, 1.10, null, ~, ""]
                 environment: {A: no, B: 027, C: "", D: $HOME}
                 keep-output: No
-                on-loss: KILL"""))
-                .get(0);
+                on-loss: KILL""")).get(0);
 
         assertThat(job.words()).containsExactly("x", "no", "027", "1.10", "null", "~", "");
         assertThat(job.environment()).isEqualTo(Map.of("A", "no", "B", "027", "C", "", "D", "$HOME"));
@@ -124,7 +128,9 @@ class JobFileTest {
 
     @Test
     void a_command_in_one_line_is_split_as_a_shell_would() throws IOException {
-        assertThat(jobs(job("command: relay --name 'a b' \"c\\\"d\" e\\ f '$x' # why")).get(0).words())
+        assertThat(jobs(job("command: relay --name 'a b' \"c\\\"d\" e\\ f '$x' # why"))
+                        .get(0)
+                        .words())
                 .containsExactly("relay", "--name", "a b", "c\"d", "e f", "$x");
     }
 
@@ -145,7 +151,9 @@ class JobFileTest {
                 """);
 
         assertThat(jobs.get(0).environment()).isEqualTo(Map.of("A", "1", "B", "3"));
-        assertThat(jobs.get(0).child().meaning().toString()).contains("ON_FAILURE", "PT7S").doesNotContain("PT9S");
+        assertThat(jobs.get(0).child().meaning().toString())
+                .contains("ON_FAILURE", "PT7S")
+                .doesNotContain("PT9S");
         assertThat(jobs.get(1).environment()).isEmpty();
         assertThat(jobs.get(1).child().isIdle("backoff")).isFalse();
         assertThat(jobs.get(2).child().meaning()).contains("NEVER");
@@ -156,13 +164,35 @@ class JobFileTest {
     @Test
     void the_hash_changes_with_every_key() throws IOException {
         List<String> ofAll = List.of(
-                "user: u", "environment: {A: b}", "environment: {A: c}", "environment: {B: c}", "environment-file: /e",
-                "working-directory: /e", "keep-output: false", "preferred-nodes: [n]", "avoided-nodes: [n]",
-                "on-loss: kill", "grace: 1s", "restart: never", "backoff: 2s", "ready-when: 'port:1'",
-                "ready-when: 'port:1', ready-timeout: 1s", "on-change: y", "pod-label: a=b", "address: 'http://a'", "");
+                "user: u",
+                "environment: {A: b}",
+                "environment: {A: c}",
+                "environment: {B: c}",
+                "environment-file: /e",
+                "working-directory: /e",
+                "keep-output: false",
+                "preferred-nodes: [n]",
+                "avoided-nodes: [n]",
+                "on-loss: kill",
+                "grace: 1s",
+                "restart: never",
+                "backoff: 2s",
+                "ready-when: 'port:1'",
+                "ready-when: 'port:1', ready-timeout: 1s",
+                "on-change: y",
+                "pod-label: a=b",
+                "address: 'http://a'",
+                "");
         List<String> ofSchedules = List.of(
-                "zone: Asia/Tokyo", "time-limit: 1h", "catch-up: 1h", "retries: 1", "retries: 1, retry-pause: 1s",
-                "overlap: wait", "started-by-anybody: true", "ping: 'http://a'", "");
+                "zone: Asia/Tokyo",
+                "time-limit: 1h",
+                "catch-up: 1h",
+                "retries: 1",
+                "retries: 1, retry-pause: 1s",
+                "overlap: wait",
+                "started-by-anybody: true",
+                "ping: 'http://a'",
+                "");
         List<String> bodies = Stream.of(
                         ofAll.stream().map(keys -> "shell: x, " + keys),
                         ofSchedules.stream().map(keys -> "shell: x, schedule: '@daily', " + keys),
@@ -178,7 +208,9 @@ class JobFileTest {
 
     @Test
     void the_hash_ignores_order_spelling_and_standard_values() throws IOException {
-        String hash = jobs(job("shell: x\nschedule: 0 0 * * MON\ntime-limit: 1h\navoided-nodes: [a, b]")).get(0).hash();
+        String hash = jobs(job("shell: x\nschedule: 0 0 * * MON\ntime-limit: 1h\navoided-nodes: [a, b]"))
+                .get(0)
+                .hash();
 
         assertThat(jobs("""
                 defaults: {time-limit: 60m, restart: never, zone: Etc/UTC}
@@ -247,7 +279,11 @@ class JobFileTest {
     @ParameterizedTest
     @MethodSource("mistakes")
     void a_mistake_gets_one_error_with_its_line_and_cause(String text, int line, String cause) throws IOException {
-        assertThat(errors(text)).singleElement().asString().startsWith("jobs.yaml:" + line + ": ").contains(cause);
+        assertThat(errors(text))
+                .singleElement()
+                .asString()
+                .startsWith("jobs.yaml:" + line + ": ")
+                .contains(cause);
     }
 
     @Test
@@ -265,10 +301,26 @@ class JobFileTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                " A=hunter2", " [A=hunter2]", " {A=hunter2}", " {A: x,hunter2}", " {A: @hunter2}", "\n  - A=hunter2",
-                "\n  A: *hunter2", "\n  A: !hunter2", "\n  A: !x!hunter2", "\n  A: &hunter2", "\n  shell: @hunter2",
-                "\n  A: x #hunter2", "\n  A: hunter2: x", "\n  A: {hunter2}", "\n  A: \"hunter2\\q\"", "\n  A: 'hunter2",
-                "\n  A: \"hunter2\\0\"", "\n  A=hunter2: x", "\nA: hunter2", "\nA=hunter2: x"
+                " A=hunter2",
+                " [A=hunter2]",
+                " {A=hunter2}",
+                " {A: x,hunter2}",
+                " {A: @hunter2}",
+                "\n  - A=hunter2",
+                "\n  A: *hunter2",
+                "\n  A: !hunter2",
+                "\n  A: !x!hunter2",
+                "\n  A: &hunter2",
+                "\n  shell: @hunter2",
+                "\n  A: x #hunter2",
+                "\n  A: hunter2: x",
+                "\n  A: {hunter2}",
+                "\n  A: \"hunter2\\q\"",
+                "\n  A: 'hunter2",
+                "\n  A: \"hunter2\\0\"",
+                "\n  A=hunter2: x",
+                "\nA: hunter2",
+                "\nA=hunter2: x"
             })
     void no_error_shows_the_value_of_a_variable(String variables) throws IOException {
         assertThat(errors(job("shell: x\nenvironment:" + variables)))
@@ -278,7 +330,8 @@ class JobFileTest {
 
     @Test
     void a_file_that_cannot_be_read_is_an_error() throws IOException {
-        assertThat(JobFile.read(directory.resolve("none"), false).errors().toString()).contains("no such file");
+        assertThat(JobFile.read(directory.resolve("none"), false).errors().toString())
+                .contains("no such file");
         assertThat(JobFile.read(directory, false).errors().toString()).contains("it is a directory");
         assertThat(read(new byte[] {'a', (byte) 0xe4, ':'}).errors().toString()).contains("not UTF-8");
     }
