@@ -3,14 +3,9 @@ package dev.highlander.cli.jobfile;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.spi.TextFile;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -45,24 +40,6 @@ public record CrontabImport(String yaml, List<String> remarks) {
                 ? String.valueOf(source.getFileName())
                 : System.getProperty("user.name");
         boolean isOfSystem = path.matches(".*/(etc/crontab|cron\\.d/[^/]+)");
-        return new CrontabReader(name, user.orElse(owner), ZoneId.systemDefault(), homes()).read(text, isOfSystem);
-    }
-
-    /** The home directories of the local users. A home that does not exist is an empty text. */
-    private static Map<String, String> homes() {
-        Map<String, String> homes =
-                new HashMap<>(Map.of(System.getProperty("user.name"), System.getProperty("user.home")));
-        try {
-            for (String line : Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1)) {
-                String[] fields = line.split(":", -1);
-                if (fields.length > 5) {
-                    homes.put(fields[0], fields[5]);
-                }
-            }
-        } catch (IOException e) {
-            // Each job without a known home gets a remark.
-        }
-        homes.replaceAll((user, home) -> home.matches("/[ -~]*") && Files.isDirectory(Path.of(home)) ? home : "");
-        return homes;
+        return new CrontabReader(name, user.orElse(owner), ZoneId.systemDefault()).read(text, isOfSystem);
     }
 }

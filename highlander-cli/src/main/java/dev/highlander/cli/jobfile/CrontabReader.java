@@ -5,7 +5,9 @@ import dev.highlander.cli.input.OptionNames;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.lock.Key;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -38,7 +40,6 @@ final class CrontabReader {
     private final String file;
     private final String user;
     private final String zone;
-    private final Map<String, String> homes;
 
     private final Map<String, String> variables = new LinkedHashMap<>();
     private final List<String> comments = new ArrayList<>();
@@ -46,11 +47,10 @@ final class CrontabReader {
     private final Errors remarks = new Errors(Integer.MAX_VALUE);
     private long size;
 
-    CrontabReader(String file, String user, ZoneId zone, Map<String, String> homes) {
+    CrontabReader(String file, String user, ZoneId zone) {
         this.file = file;
         this.user = user;
         this.zone = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
-        this.homes = homes;
     }
 
     /** Converts {@code text}. A copy of a system's crontab is known by {@code root} in its column of users. */
@@ -77,8 +77,7 @@ final class CrontabReader {
                     + " has no line that can become a job."
                     + (remarks.isEmpty() ? " Give another file." : "\n" + String.join("\n", remarks.lines(file))));
         }
-        if (!hasUsers
-                && jobs.stream().allMatch(job -> homes.containsKey(CronLine.possibleUser(lines.get(job.line - 1))))) {
+        if (!hasUsers && jobs.stream().allMatch(job -> isUser(CronLine.possibleUser(lines.get(job.line - 1))))) {
             remarks.add(
                     Errors.WHOLE_FILE,
                     "Each command begins with the name of a user. If that is a column of users, import the file from a"
@@ -119,7 +118,7 @@ final class CrontabReader {
         try {
             CronLine line = CronLine.parse(text, hasUser);
             command(job, line, said);
-            surroundings(job, hasUser ? line.user() : user, said);
+            surroundings(job, hasUser ? line.user() : user);
             String yaml = job.yaml();
             size += yaml.length();
             if (size > JobFile.MOST_BYTES) {
@@ -205,14 +204,20 @@ final class CrontabReader {
         said.add(remark + (wrapper.isWhole() ? "" : " The words before it now run under the key too, so check them."));
     }
 
-    private void surroundings(ImportedJob job, String owner, List<String> said) {
+    private static boolean isUser(String name) {
+        try {
+            var unused =
+                    FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(name);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void surroundings(ImportedJob job, String owner) {
         job.set(Setting.USER, owner);
-        String home = variables.getOrDefault("HOME", homes.getOrDefault(owner, ""));
-        if (home.startsWith("/")) {
-            job.set(Setting.WORKING_DIRECTORY, home);
-        } else {
-            said.add("Cron starts in the user's home, and " + PrintableText.of(owner)
-                    + " has none here. Add a working-directory if the command has relative paths.");
+        if (variables.containsKey("HOME")) {
+            job.set(Setting.WORKING_DIRECTORY, variables.get("HOME")); // Cron starts there.
         }
         variables.forEach((name, value) -> {
             if (!OF_RUN.contains(name) && !name.equals("CRON_TZ")) {

@@ -24,8 +24,7 @@ class CrontabImportTest {
     private Path directory;
 
     private static CrontabImport convert(String crontab) {
-        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo"), Map.of("app", "/home/app"))
-                .read(crontab, false);
+        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo")).read(crontab, false);
     }
 
     private List<JobDefinition> jobs(CrontabImport imported) throws IOException {
@@ -54,13 +53,13 @@ class CrontabImportTest {
                 0 25 * * * late
                 SHELL=/bin/bash
                 CRON_TZ=Europe/Berlin
+                HOME=/srv
                 @daily /opt/report.sh -p hunter3
                 """);
 
         assertThat(imported.yaml()).isEqualTo("""
                 defaults:
                   user: app
-                  working-directory: /home/app
                   environment:
                     PATH: "/opt/bin:/bin"
 
@@ -88,8 +87,10 @@ class CrontabImportTest {
                     command: [/bin/bash, -c, "/opt/report.sh -p hunter3"]
                     schedule: "@daily"
                     zone: Europe/Berlin
+                    working-directory: /srv
                     environment:
                       SHELL: /bin/bash
+                      HOME: /srv
                 """);
         assertThat(String.join("\n", imported.remarks()))
                 .contains(
@@ -114,7 +115,7 @@ class CrontabImportTest {
         assertThat(users("mine", "@daily x y\n", Optional.empty())).containsExactly(System.getProperty("user.name"));
         assertThat(users("spool/cron/crontabs/ann", "@daily x y\n", Optional.empty()))
                 .containsExactly("ann");
-        assertThat(convert("@daily app /opt/x\n").remarks())
+        assertThat(convert("@daily nobody /opt/x\n").remarks())
                 .singleElement()
                 .asString()
                 .contains("column of users");
