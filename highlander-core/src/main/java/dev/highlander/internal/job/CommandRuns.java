@@ -111,13 +111,17 @@ public final class CommandRuns {
                         tick.toEpochMilli(), 1, byHand, term.node(), term.token(), began.toEpochMilli(), ""));
     }
 
+    /** Whether the job has a schedule of Highlander's. Its holder then keeps the key between ticks. */
+    public static boolean isScheduled(JobRecord record) {
+        return !record.schedule().isEmpty() && !record.schedule().startsWith(ONCE_PER);
+    }
+
     /** Takes the record over from earlier terms. A scheduled job of the same name keeps its schedule and its next tick. */
     private JobRecord entered(JobRecord found, Term term) {
         JobRecord record = found.open()
                 .map(run -> found.withOpenAs(Entries.ended(run, Outcome.LOST, JobRecord.NEVER, "its term ended first")))
                 .orElse(found);
-        boolean isScheduled = !found.schedule().isEmpty() && !found.schedule().startsWith(ONCE_PER);
-        if (!isScheduled) {
+        if (!isScheduled(found)) {
             return record.by(term.token(), Ending.OPEN, schedule.isEmpty() ? found.schedule() : schedule);
         }
         // A term without records may have begun a tick. The record's old token is the only sign of that gap.

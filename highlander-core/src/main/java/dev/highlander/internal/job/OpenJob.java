@@ -11,6 +11,7 @@ import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
+import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -105,13 +106,14 @@ public final class OpenJob {
         return book.locks().time().instant().toEpochMilli();
     }
 
-    /** The grace plus the longest takeover. */
+    /** The grace plus the longest takeover. A grace without a limit adds nothing, or no tick would ever be too late. */
     private long lateMillis() {
         long takeover = book.locks().guarantee().bounds().takeover().values().stream()
                 .mapToLong(Duration::toMillis)
                 .max()
                 .orElse(0);
-        return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(settings.graceNanos) + takeover);
+        long graceNanos = settings.graceNanos == Shutdown.forEver().nanos() ? 0 : settings.graceNanos;
+        return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + takeover);
     }
 
     JobTerm during(Term term) {

@@ -8,6 +8,7 @@ import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.time.Time;
 import java.time.Instant;
 import java.util.Optional;
@@ -76,6 +77,8 @@ final class RunThread implements Run {
         Thread.interrupted(); // the interrupt was meant for the task
         if (cut == null && failure instanceof NotHeldException && !term.isHeld()) {
             cut = "its key is lost";
+        } else if (cut == null && failure instanceof CutShortException) {
+            cut = failure.getMessage();
         }
         try {
             if (failure != null) {
@@ -84,6 +87,8 @@ final class RunThread implements Run {
         } finally {
             if (cut != null) {
                 listener.ended(this, Outcome.LOST, cut);
+            } else if (failure instanceof CommandFailedException command) {
+                listener.ended(this, Outcome.FAILED, "exit status " + command.status());
             } else if (failure != null) {
                 listener.ended(this, Outcome.FAILED, failure.getClass().getName());
             } else {
