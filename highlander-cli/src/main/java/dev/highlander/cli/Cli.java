@@ -41,7 +41,7 @@ final class Cli {
                     + " override the file.%nWrite a TIME as 500ms, 10s, 1h30m, 1d or PT10S.%n";
 
     private static final Set<String> NAME_COMES_FIRST =
-            Set.of("where", "step-down", "move", "drain", "undrain", "pause", "resume", "start");
+            Set.of("where", "step-down", "move", "drain", "undrain", "pause", "resume", "start", "agent", "logs");
 
     private final Map<String, String> environment;
     private final PrintStream out;
@@ -62,6 +62,7 @@ final class Cli {
         this.out = out;
         this.err = err;
         commands.put("run", RunCommand::new);
+        commands.put("agent", AgentCommand::new);
         commands.put("status", StatusCommand::new);
         commands.put("where", WhereCommand::new);
         commands.put("step-down", StepDownCommand::new);
@@ -72,6 +73,7 @@ final class Cli {
         commands.put("resume", ResumeCommand::new);
         commands.put("start", StartCommand::new);
         commands.put("history", HistoryCommand::new);
+        commands.put("logs", LogsCommand::new);
         commands.put("explain", ExplainCommand::new);
         commands.put("schema", () -> new SchemaCommand(out));
         commands.put("completion", () -> new CompletionCommand(out, this::commands));

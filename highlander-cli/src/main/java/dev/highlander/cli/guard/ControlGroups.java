@@ -80,7 +80,7 @@ record ControlGroups(Path home) implements Enclosures {
     }
 
     @Override
-    public Enclosure enclose(String cookie) throws IOException {
+    public ControlGroup enclose(String cookie) throws IOException {
         return make(cookie);
     }
 

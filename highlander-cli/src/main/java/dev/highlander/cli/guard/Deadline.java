@@ -2,13 +2,17 @@ package dev.highlander.cli.guard;
 
 import dev.highlander.Term;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Repeatedly sends a guard its deadline: the time at which the guard kills the command unless a later deadline arrives. */
 final class Deadline {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     /** A term with more time left than this gets no deadline. With lock files, a term never expires. */
     private static final Duration FOR_EVER = Duration.ofDays(365);
     /** Rounding alone can move the deadline by this much. */
@@ -18,18 +22,19 @@ final class Deadline {
 
     private static final Path UPTIME = Path.of("/proc/uptime");
 
-    static final Duration SHORTEST = Duration.ofMillis(20);
+    private static final Duration SHORTEST = Duration.ofMillis(20);
     private static final Duration LONGEST = Duration.ofSeconds(1);
 
-    private final Term term;
+    private final Supplier<Duration> remaining;
     private final Duration margin;
     private final Guard guard;
     private long toldCentis = Long.MIN_VALUE;
     /** Containers of older LXC versions count uptime in whole seconds. False once a reading has had a fraction. */
     private boolean inWholeSeconds = true;
 
-    Deadline(Term term, Duration margin, Guard guard) {
-        this.term = term;
+    /** {@code remaining} gives the time for which the key is still trusted, as {@link Term#remaining()} does. */
+    Deadline(Supplier<Duration> remaining, Duration margin, Guard guard) {
+        this.remaining = remaining;
         this.margin = margin;
         this.guard = guard;
     }
@@ -41,16 +46,20 @@ final class Deadline {
         }
         // Read the clock first: a freeze between the two reads must make the deadline earlier, not later.
         long nowCentis = readClock();
-        Duration left = term.remaining();
+        Duration left = remaining.get();
         if (left.compareTo(FOR_EVER) > 0) {
+            if (toldCentis != Long.MIN_VALUE && !hasPassed(nowCentis)) { // the last command of an agent has ended
+                toldCentis = Long.MIN_VALUE;
+                guard.order("until " + (nowCentis + FOR_EVER.multipliedBy(100).toMillis() / 10));
+            }
             return LONGEST;
         }
         long untilCentis = nowCentis + left.minus(margin).toMillis() / 10;
         if (inWholeSeconds) {
             untilCentis -= untilCentis % 100; // a clock in whole seconds lags, so the guard would kill late
         }
-        // Once the term has ended, the guard keeps the last deadline that it got.
-        if (!left.isZero() && Math.abs(untilCentis - toldCentis) > JITTER_CENTIS) {
+        // Once the term has ended or the deadline has passed, the guard keeps the last deadline that it got.
+        if (!left.isZero() && !hasPassed(nowCentis) && Math.abs(untilCentis - toldCentis) > JITTER_CENTIS) {
             toldCentis = untilCentis;
             guard.order("until " + untilCentis);
         }
@@ -59,8 +68,32 @@ final class Deadline {
     }
 
     /** Whether the last deadline that was sent has passed, so that the guard kills the command or has killed it. */
-    synchronized boolean hasPassed() throws IOException {
-        return toldCentis != Long.MIN_VALUE && nowCentis() >= toldCentis;
+    synchronized boolean hasPassed() {
+        try {
+            return hasPassed(nowCentis());
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "The uptime can't be read; the guard has to kill in time.", e);
+            return false;
+        }
+    }
+
+    private boolean hasPassed(long nowCentis) {
+        return toldCentis != Long.MIN_VALUE && nowCentis >= toldCentis;
+    }
+
+    /** Keeps the guard's deadline current until {@code isOver}, and runs {@code afterEachPause} in between. */
+    void tellUntil(BooleanSupplier isOver, Runnable afterEachPause) {
+        while (!isOver.getAsBoolean()) {
+            Duration next;
+            try {
+                next = tell();
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, "The uptime can't be read; trying again.", e);
+                next = SHORTEST;
+            }
+            LockSupport.parkNanos(next.toNanos());
+            afterEachPause.run();
+        }
     }
 
     private long readClock() throws IOException {

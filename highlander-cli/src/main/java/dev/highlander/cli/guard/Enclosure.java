@@ -42,6 +42,11 @@ interface Enclosure {
         return false;
     }
 
+    /** Whether {@link #members} also lists the processes that only have the cookie. */
+    default boolean needsNoSearch() {
+        return false;
+    }
+
     /** Whether the enclosure has no living process, listed or not. */
     default boolean isEmpty() {
         return true;

@@ -1,5 +1,8 @@
 package dev.highlander.cli.guard;
 
+import dev.highlander.Term;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -36,6 +39,21 @@ interface Guard {
      */
     default boolean isUnheardOf() {
         return false;
+    }
+
+    /** Whether this guard has other commands too. It then keeps its deadline current itself. */
+    default boolean isShared() {
+        return false;
+    }
+
+    /** Returns the deadline for the command of {@code term}. */
+    default Deadline deadline(Term term, Duration margin) throws IOException {
+        return new Deadline(term::remaining, margin, this);
+    }
+
+    /** Creates the enclosure of the command that this guard is for. */
+    default Enclosure enclose(Enclosures kind, String cookie) throws IOException {
+        return kind.enclose(cookie);
     }
 
     /** Sends orders to the guard, one per line. A dead guard is reported by {@link #failed}, not here. */

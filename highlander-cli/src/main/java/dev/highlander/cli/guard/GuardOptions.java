@@ -63,7 +63,7 @@ public final class GuardOptions implements Settings.Aware {
         }
     }
 
-    private static final class OfGuard extends Converters.OfChoice<GuardChoice> {
+    static final class OfGuard extends Converters.OfChoice<GuardChoice> {
         OfGuard() {
             super(GuardChoice.class);
         }

@@ -9,7 +9,6 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
-import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Set;
@@ -68,7 +67,9 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         var unused = failure.thenAccept(this::raise);
         guard.failed().thenAccept(failure::complete);
         thread("rest", this::awaitRest); // start now: when the command ends, no thread may be available
-        thread("deadline", this::tellDeadlines);
+        if (!guard.isShared()) {
+            thread("deadline", this::tellDeadlines);
+        }
     }
 
     private void thread(String what, Runnable work) {
@@ -78,31 +79,37 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private void raise(String what) {
         Runnable work = () -> {
             boolean stops = stopping.isDone();
-            if (guard.isWatched()) {
+            if (guard.isWatched() || (guard.isShared() && what.equals(Guard.EXPIRED))) {
                 killAll(); // other nodes may already assume that the command is dead
             }
             alarm.raise(what, stops);
         };
+        beside("alarm", work);
+    }
+
+    private void beside(String what, Runnable work) {
         try {
-            thread("alarm", work);
+            thread(what, work);
         } catch (OutOfMemoryError e) { // no thread is available
             work.run();
         }
     }
 
-    private void tellDeadlines() {
-        while (!gone.isDone()) {
-            tree.look();
-            Duration next;
-            try {
-                next = deadline.tell();
-            } catch (IOException e) {
-                LOG.log(Level.WARNING, "The uptime can't be read; trying again.", e);
-                next = Deadline.SHORTEST;
-            }
-            LockSupport.parkNanos(next.toNanos());
-            killIfLate();
+    /** The commands of an agent are stopped by one thread. They can share a search only if that thread does not wait for it. */
+    private void searching(Runnable signalling) {
+        if (guard.isShared()) {
+            beside("stop", signalling);
+        } else {
+            signalling.run();
         }
+    }
+
+    private void tellDeadlines() {
+        tree.look();
+        deadline.tellUntil(gone::isDone, () -> {
+            killIfLate();
+            tree.look();
+        });
     }
 
     /**
@@ -110,13 +117,9 @@ final class GuardedChild implements Child, SignalForwarder.Target {
      * kills the command.
      */
     private void killIfLate() {
-        try {
-            if (!killed && deadline.hasPassed()) {
-                killAll();
-                failure.complete(Guard.EXPIRED); // "done" may reach the guard before it reports the expiry
-            }
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "The uptime can't be read; the guard has to kill in time.", e);
+        if (!killed && deadline.hasPassed()) {
+            killAll();
+            failure.complete(Guard.EXPIRED); // "done" may reach the guard before it reports the expiry
         }
     }
 
@@ -206,7 +209,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         stopping.complete(null);
         StopSignal signal = stopSignal;
         if (signal == StopSignal.TERM) {
-            tree.ask(ProcessHandle::destroy);
+            searching(() -> tree.ask(ProcessHandle::destroy));
             return;
         }
         if (signal == StopSignal.INT) {
@@ -251,7 +254,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private void killAll() {
         killed = true;
         if (tree.process().isAlive()) {
-            tree.kill();
+            searching(tree::kill);
         }
     }
 

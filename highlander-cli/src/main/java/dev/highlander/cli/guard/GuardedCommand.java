@@ -35,7 +35,7 @@ public final class GuardedCommand implements TermStart {
 
     private final Task task;
     private final OnLoss onLoss;
-    private final Guards guards;
+    private final GuardSupply guards;
     private final String scope;
     private final Duration margin;
     private final Consumer<String> news;
@@ -56,7 +56,7 @@ public final class GuardedCommand implements TermStart {
     public record Task(Key key, String scope, boolean sameMachine, Lease lease, Duration grace, Launch launch) {}
 
     /** @param news receives a message for the user when the guard is killed or has killed the command */
-    GuardedCommand(Task task, OnLoss onLoss, Guards guards, Consumer<String> news) {
+    GuardedCommand(Task task, OnLoss onLoss, GuardSupply guards, Consumer<String> news) {
         this.task = task;
         this.onLoss = onLoss;
         this.guards = guards;
@@ -81,21 +81,33 @@ public final class GuardedCommand implements TermStart {
         }
     }
 
-    /** Synchronized, because terms never overlap. */
     @Override
-    public synchronized Child start(Term term) throws IOException, InterruptedException {
+    public Child start(Term term) throws IOException, InterruptedException {
+        return start(term, Map.of());
+    }
+
+    /** Starts the command with further variables. Synchronized, because its starts never overlap. */
+    public synchronized Child start(Term term, Map<String, String> variables) throws IOException, InterruptedException {
         if (task.sameMachine) {
             awaitEarlier();
         }
         String cookie = scope + "-" + UUID.randomUUID();
+        ProcessBuilder builder = task.launch.prepare();
         Guard guard = guards.next();
         if (guard.isUnheardOf()) {
             callOff();
         }
-        Enclosure enclosure = guards.enclosures().enclose(cookie);
-        Deadline deadline = new Deadline(term, margin, guard);
-        ProcessBuilder builder = task.launch.prepare();
+        Deadline deadline;
+        Enclosure enclosure;
+        try {
+            deadline = guard.deadline(term, margin);
+            enclosure = guard.enclose(guards.enclosures(), cookie);
+        } catch (IOException e) {
+            guard.done();
+            throw e;
+        }
         Map<String, String> given = builder.environment();
+        given.putAll(variables);
         given.put("HIGHLANDER_KEY", term.key().toString());
         given.put("HIGHLANDER_TOKEN", Long.toString(term.token()));
         given.put("HIGHLANDER_NODE", term.node());

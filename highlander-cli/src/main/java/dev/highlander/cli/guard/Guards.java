@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the guards of a command: one for each term, or one for all terms if it listens for other nodes. */
-public final class Guards implements Listen.Guard {
+public final class Guards implements Listen.Guard, GuardSupply {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     /** How long this node leaves the key to others after its guard has died. Long enough for another guard to start. */
     private static final Duration ASIDE = Duration.ofSeconds(1);
@@ -164,11 +164,13 @@ public final class Guards implements Listen.Guard {
         LOG.log(Level.INFO, "The guard finds processes by {0}.", found);
     }
 
-    Enclosures enclosures() {
+    @Override
+    public Enclosures enclosures() {
         return enclosures;
     }
 
-    synchronized Guard next() throws IOException, InterruptedException {
+    @Override
+    public synchronized Guard next() throws IOException, InterruptedException {
         ListenAddress at = address;
         if (at != null) {
             ListeningGuard present = listening;

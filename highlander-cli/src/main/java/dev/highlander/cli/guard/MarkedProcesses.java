@@ -45,18 +45,38 @@ final class MarkedProcesses {
      * also has no environment during an {@code exec}, so callers must repeat an empty search.
      */
     static List<ProcessHandle> of(String word) throws IOException {
-        return find(process -> carries(process, word));
+        return find(process -> cookiesOf(process).contains(word));
     }
 
     /** The processes whose mark (see {@link PortableEnclosures}) begins with {@code mark}. Zombies keep their mark. */
     static List<ProcessHandle> withLimit(String mark) throws IOException {
-        return find(process -> {
-            try {
-                return limitOfLocks(read(process.resolve("limits"))).startsWith(mark);
-            } catch (IOException e) {
-                return false; // the process is gone
+        return find(process -> markOf(process).startsWith(mark));
+    }
+
+    /** A process with the value of its {@value #VARIABLE} and its mark. Either may be empty. */
+    record Carrier(ProcessHandle process, String cookies, String mark) {}
+
+    /** All processes that have a cookie or a mark. */
+    static List<Carrier> all() throws IOException {
+        List<Carrier> carriers = new ArrayList<>();
+        var unused = find(process -> {
+            String cookies = cookiesOf(process);
+            String mark = markOf(process);
+            if (!cookies.isEmpty() || PortableEnclosures.isMark(mark)) {
+                handle(process).ifPresent(one -> carriers.add(new Carrier(one, cookies, mark)));
             }
+            return false;
         });
+        return carriers;
+    }
+
+    /** Empty if the process is gone. */
+    private static String markOf(Path process) {
+        try {
+            return limitOfLocks(read(process.resolve("limits")));
+        } catch (IOException e) {
+            return "";
+        }
     }
 
     /** Reads the soft limit of file locks from the text of {@code /proc/PID/limits}. */
@@ -104,10 +124,10 @@ final class MarkedProcesses {
         }
     }
 
-    private static boolean carries(Path process, String word) {
+    private static String cookiesOf(Path process) {
         String environment = environment(process);
         int at = ("\0" + environment).indexOf("\0" + VARIABLE + "=");
-        return at >= 0 && environment.substring(at).split("\0", 2)[0].contains(word);
+        return at < 0 ? "" : environment.substring(at).split("\0", 2)[0];
     }
 
     /** Empty if the process is gone, or belongs to another user. */

@@ -28,7 +28,7 @@ final class PortableEnclosures implements Enclosures {
      * The length of the outermost highlander's mark. A nested highlander appends digits, so the outer guard still finds all
      * processes by the prefix.
      */
-    private static final int DIGITS = 12;
+    static final int DIGITS = 12;
 
     private static final int DIGITS_INSIDE = 18; // the number has 64 bits
 
@@ -77,11 +77,30 @@ final class PortableEnclosures implements Enclosures {
         if (prlimit == null || before.length() == DIGITS_INSIDE) {
             return "";
         }
+        return randomMark(outer, length);
+    }
+
+    static String randomMark(String outer, int length) {
         StringBuilder digits = new StringBuilder(outer);
         while (digits.length() < length) {
             digits.append(ThreadLocalRandom.current().nextInt(1, 10));
         }
         return digits.toString();
+    }
+
+    /** The program that marks a command of an agent. Empty if there is none, or if an outer highlander's mark has to stay. */
+    List<String> marker() {
+        boolean works = prlimit != null
+                && !isMark(before)
+                && Program.succeeds(
+                        List.of(
+                                prlimit.toString(),
+                                "--locks=" + randomMark("", DIGITS_INSIDE) + ":",
+                                "/bin/sh",
+                                "-c",
+                                ":"),
+                        Program.START_SECONDS);
+        return works ? List.of(String.valueOf(prlimit)) : List.of();
     }
 
     /** Sets the limit of this process with {@code prlimit}, since Java can't. */

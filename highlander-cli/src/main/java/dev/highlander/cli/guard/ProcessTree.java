@@ -126,21 +126,10 @@ final class ProcessTree {
     Set<ProcessHandle> rest() {
         synchronized (known) {
             try {
-                // Java finds descendants by their parent's process id, which may be reused once the parent is dead.
-                if (process.isAlive()) {
-                    process.descendants().forEach(known::add);
-                }
-                for (ProcessHandle one : Set.copyOf(known)) {
-                    if (one.isAlive()) {
-                        one.descendants().forEach(known::add);
-                    }
-                }
-                enclosure.members().stream().filter(one -> !isBeside(one)).forEach(known::add);
-                if (MarkedProcesses.canBeFound()) {
-                    known.addAll(MarkedProcesses.of(cookie));
-                    if (known.isEmpty()) {
-                        known.addAll(MarkedProcesses.of(cookie));
-                    }
+                if (enclosure.needsNoSearch()) {
+                    addMembers();
+                } else {
+                    search();
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.log(Level.WARNING, "The processes of " + name + " can't be listed; trying again.", e);
@@ -150,6 +139,29 @@ final class ProcessTree {
             }
             known.removeIf(one -> one.pid() == process.pid() || !MarkedProcesses.lives(one));
             return new LinkedHashSet<>(known);
+        }
+    }
+
+    private void addMembers() throws IOException {
+        enclosure.members().stream().filter(one -> !isBeside(one)).forEach(known::add);
+    }
+
+    private void search() throws IOException {
+        // Java finds descendants by their parent's process id, which may be reused once the parent is dead.
+        if (process.isAlive()) {
+            process.descendants().forEach(known::add);
+        }
+        for (ProcessHandle one : Set.copyOf(known)) {
+            if (one.isAlive()) {
+                one.descendants().forEach(known::add);
+            }
+        }
+        addMembers();
+        if (MarkedProcesses.canBeFound()) {
+            known.addAll(MarkedProcesses.of(cookie));
+            if (known.isEmpty()) {
+                known.addAll(MarkedProcesses.of(cookie));
+            }
         }
     }
 }

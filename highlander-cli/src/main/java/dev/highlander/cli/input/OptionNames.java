@@ -12,6 +12,7 @@ public final class OptionNames {
             "allow-visible-password",
             "backoff",
             "bind",
+            "check",
             "cluster",
             "config",
             "connect",
@@ -29,6 +30,7 @@ public final class OptionNames {
             "hide-credentials",
             "http",
             "if-free",
+            "import",
             "insecure",
             "interval",
             "jdbc",
@@ -51,6 +53,7 @@ public final class OptionNames {
             "on-loss",
             "once-per",
             "only-address",
+            "output-directory",
             "peers",
             "pod-label",
             "postgres",
@@ -69,6 +72,7 @@ public final class OptionNames {
             "takeover-within",
             "time-limit",
             "to",
+            "user",
             "verbose",
             "watch");
 

@@ -4,6 +4,7 @@ import java.io.StringWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -30,7 +31,7 @@ public final class JsonLine {
         return of(fields);
     }
 
-    /** Writes null, {@code Long}, {@code Boolean} and maps as their JSON types, and all other values as strings. */
+    /** Writes null, {@code Long}, {@code Boolean}, lists and maps as their JSON types, and all other values as strings. */
     public static String of(Map<String, ? extends @Nullable Object> fields) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
@@ -47,6 +48,10 @@ public final class JsonLine {
                 write(json, field);
             });
             json.writeEndObject();
+        } else if (value instanceof List<?> items) {
+            json.writeStartArray();
+            items.forEach(item -> write(json, item));
+            json.writeEndArray();
         } else if (value instanceof Long number) {
             json.writeNumber(number);
         } else if (value instanceof Boolean truth) {

@@ -22,6 +22,13 @@ public enum LogFormat {
                 : JsonLine.of(Instant.now(), level, OURSELVES, message, details, "");
     }
 
+    /** Formats a line that the job {@code key} has written. */
+    public String output(String key, String line) {
+        return this == TEXT
+                ? PrintableText.stack(key + ": " + line.replace('\r', ' ')).stripTrailing()
+                : JsonLine.of(Instant.now(), "INFO", "output", line, Map.of("key", key), "");
+    }
+
     static final class Converter extends Converters.OfChoice<LogFormat> {
         Converter() {
             super(LogFormat.class);

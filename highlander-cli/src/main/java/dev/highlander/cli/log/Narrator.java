@@ -39,13 +39,27 @@ public final class Narrator implements AutoCloseable {
 
     /** A {@code quiet} narrator leaves out {@linkplain #mention routine messages} and countdowns. */
     public Narrator(PrintStream err, boolean terminal, LogFormat format, Map<String, ?> always, boolean quiet) {
+        this(err, terminal, format, always, quiet, newThread());
+    }
+
+    private Narrator(
+            PrintStream err,
+            boolean terminal,
+            LogFormat format,
+            Map<String, ?> always,
+            boolean quiet,
+            ScheduledThreadPoolExecutor thread) {
+        this.thread = thread;
         this.err = err;
         this.quiet = quiet;
         this.terminal = terminal && format == LogFormat.TEXT;
         this.format = format;
         this.always = always;
         this.prefix = format == LogFormat.TEXT && always.containsKey("key") ? always.get("key") + ": " : "";
-        thread = new ScheduledThreadPoolExecutor(
+    }
+
+    private static ScheduledThreadPoolExecutor newThread() {
+        ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
                 1,
                 work -> {
                     Thread made = new Thread(work, "highlander-narrator");
@@ -56,6 +70,21 @@ public final class Narrator implements AutoCloseable {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
         thread.setRemoveOnCancelPolicy(true);
+        return thread;
+    }
+
+    /** Returns a narrator for one of many keys. It shares the thread of this one, and is closed with it. */
+    public Narrator about(String key) {
+        Map<String, Object> fields = new LinkedHashMap<>(always);
+        fields.put("key", key);
+        return new Narrator(err, false, format, fields, quiet, thread);
+    }
+
+    /** Calls {@link #say} for trouble, and otherwise {@link #mention}. */
+    public void tell(boolean isTrouble, String text, Map<String, ?> details) {
+        if (isTrouble || !quiet) {
+            say(text, details);
+        }
     }
 
     /** Reports something that happens on a healthy day too. Warnings and failures need {@link #say}. */

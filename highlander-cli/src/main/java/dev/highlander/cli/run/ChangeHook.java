@@ -6,6 +6,7 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Exit.Kind;
 import dev.highlander.supervisor.StopReason;
@@ -70,6 +71,8 @@ public final class ChangeHook {
         return made;
     });
 
+    private volatile Subscription conflicts = () -> {};
+
     ChangeHook(String script, Launch launch, Narrator narrator) {
         this.script = script;
         this.launch = launch;
@@ -80,15 +83,21 @@ public final class ChangeHook {
      * Runs the script with the change {@code waiting}, because an earlier highlander on this machine may have been killed
      * before it reported the end.
      */
+    public void begin(Key key, Locks locks) {
+        begin(key, locks.node().name());
+        followConflicts(key, locks);
+    }
+
     void begin(Key key, String node) {
         var unused = tell(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"), null);
     }
 
     /** Reports the start again whenever this node wins a conflict, because the loser's script has spoken in between. */
-    void followConflicts(Locks locks) {
+    private void followConflicts(Key key, Locks locks) {
         if (locks instanceof ClusterLocks cluster) {
-            var unused = cluster.listenToOverlaps(overlap -> {
-                if (overlap.winner().run().equals(locks.node().run())) {
+            conflicts = cluster.listenToOverlaps(overlap -> {
+                if (overlap.key().normal().equals(key.normal())
+                        && overlap.winner().run().equals(locks.node().run())) {
                     wonConflict(LONGEST_WAIT);
                 }
             });
@@ -157,9 +166,9 @@ public final class ChangeHook {
             // loss.
             return;
         }
-        ProcessBuilder builder = launch.prepareTool().command("/bin/sh", "-c", SHELL, "highlander-on-change", script);
-        builder.environment().putAll(change.variables);
         try {
+            ProcessBuilder builder = launch.prepareTool("/bin/sh", "-c", SHELL, "highlander-on-change", script);
+            builder.environment().putAll(change.variables);
             Process process = builder.start();
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -196,7 +205,8 @@ public final class ChangeHook {
     }
 
     /** Waits for the last script. */
-    void close() {
+    public void close() {
+        conflicts.close();
         thread.shutdown();
         try {
             thread.awaitTermination(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS);

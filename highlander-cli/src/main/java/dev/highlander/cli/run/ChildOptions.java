@@ -222,15 +222,15 @@ public final class ChildOptions implements Settings.Aware {
         return grace;
     }
 
-    Shutdown shutdown() {
+    public Shutdown shutdown() {
         return Shutdown.grace(grace);
     }
 
-    Restart restart() {
+    public Restart restart() {
         return restart;
     }
 
-    Backoff backoff() {
+    public Backoff backoff() {
         return backoff == null ? Backoff.DEFAULT : backoff;
     }
 
@@ -272,11 +272,20 @@ public final class ChildOptions implements Settings.Aware {
             return new Launch(
                     words,
                     IgnoredSignals.find(environment).before(words, environment),
-                    withheld,
-                    readyWhen instanceof ReadyWhen.Line line ? line.text() : "");
+                    new Inherited(withheld),
+                    lineAwaited());
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(e);
         }
+    }
+
+    /** Prepares the launch of a job of the agent. */
+    public Launch launch(List<String> words, Surroundings surroundings) {
+        return new Launch(words, words, surroundings, lineAwaited());
+    }
+
+    private String lineAwaited() {
+        return readyWhen instanceof ReadyWhen.Line line ? line.text() : "";
     }
 
     private Optional<String> script() {

@@ -62,9 +62,7 @@ final class EarlierRuns {
         long startNanos = System.nanoTime();
         for (boolean first = true; ; first = false) {
             try {
-                return success(key)
-                        .map(success -> program + " does not run, since " + described(success.began(), success.node())
-                                + " has succeeded, and --once-per is " + DurationText.of(window));
+                return success(key).map(this::needless);
             } catch (LocksUnavailableException e) {
                 String why = ", since earlier runs are not known: " + e.getMessage();
                 if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0) {
@@ -75,6 +73,24 @@ final class EarlierRuns {
                 }
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    private String needless(Success success) {
+        return program + " does not run, since " + described(success.began(), success.node())
+                + " has succeeded, and --once-per is " + DurationText.of(window);
+    }
+
+    /** Like {@link #done}, for a node that stands by. An agent never releases the key, so only its record shows its success. */
+    Optional<String> doneByScheduler(Key key) {
+        try {
+            JobRecord record = new CommandRuns(store, key, Optional.of(window), warning -> {}).read();
+            return new OncePer(window, tick)
+                    .doneBy(record, Optional.empty(), Instant.now())
+                    .filter(success -> CommandRuns.isScheduled(record))
+                    .map(this::needless);
+        } catch (LocksUnavailableException e) {
+            return Optional.empty(); // the holder of the key reports this
         }
     }
 

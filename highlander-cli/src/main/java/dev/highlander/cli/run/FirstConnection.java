@@ -39,7 +39,7 @@ public final class FirstConnection {
      * @param status the exit status
      * @param message for the user; empty if the reported problem already says everything
      */
-    record GivenUp(int status, String message) {}
+    public record GivenUp(int status, String message) {}
 
     private final Duration limit;
     private final CompletableFuture<Optional<GivenUp>> decided = new CompletableFuture<>();
@@ -48,19 +48,19 @@ public final class FirstConnection {
     private volatile boolean isLate;
 
     /** {@code limit} is how long to try; zero means no limit. */
-    FirstConnection(Duration limit) {
+    public FirstConnection(Duration limit) {
         this.limit = limit;
     }
 
     /** Starts the timeout. */
-    void begin() {
+    public void begin() {
         if (!limit.isZero()) {
             CompletableFuture.delayedExecutor(limit.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
                     .execute(this::timeOut);
         }
     }
 
-    void condition(Condition condition) {
+    public void condition(Condition condition) {
         condition.problem().ifPresent(problem -> last = problem);
         if (!isLate
                 && !limit.isZero()
@@ -102,7 +102,7 @@ public final class FirstConnection {
     }
 
     /** Completes once, and always normally. The result is empty if the lock service can be used. */
-    CompletionStage<Optional<GivenUp>> decided() {
+    public CompletionStage<Optional<GivenUp>> decided() {
         return decided;
     }
 }

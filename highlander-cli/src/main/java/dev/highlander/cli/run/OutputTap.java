@@ -29,6 +29,9 @@ final class OutputTap {
         this.from = from;
         this.to = to;
         this.search = new LineSearch(text.getBytes(Charset.defaultCharset()));
+        if (text.isEmpty()) {
+            seen.complete(null);
+        }
     }
 
     void start(String name) {
@@ -37,7 +40,8 @@ final class OutputTap {
 
     private void copy() {
         byte[] buffer = new byte[8192];
-        try (from) { // close when the reader has gone, so that the command sees a broken pipe
+        try (from;
+                to) { // close when the reader has gone, so that the command sees a broken pipe
             for (int length = read(buffer); length >= 0; length = read(buffer)) {
                 // Search before writing, so that a slow reader does not delay readiness.
                 if (!seen.isDone() && search.isIn(buffer, length)) {

@@ -38,7 +38,7 @@ public final class Program {
      *
      * @throws FailedException with the status that a shell would end with
      */
-    static void check(String name, Map<String, String> environment) {
+    public static void check(String name, Map<String, String> environment) {
         boolean found = false;
         for (String place : places(name, environment)) {
             Path file = path(place);

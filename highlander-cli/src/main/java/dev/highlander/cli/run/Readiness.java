@@ -78,7 +78,8 @@ final class Readiness {
      * Runs the script with the command's environment, so that it sees the same variables and is killed with the command.
      */
     private boolean succeeds(ReadyWhen.Check check, CompletableFuture<Boolean> ready) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", check.script())
+        ProcessBuilder builder = launch.prepareTool("/bin/sh", "-c", check.script())
+                .redirectInput(Redirect.PIPE)
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD);
         builder.environment().clear();

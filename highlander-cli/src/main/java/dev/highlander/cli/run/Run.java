@@ -141,7 +141,8 @@ public final class Run {
         if (givenUp == null) {
             CompletableFuture<GivenUp> taken = ifFree.taken()
                     .thenApply(why -> taken(why, started))
-                    .applyToEither(firstConnection.shutOut(), first -> first);
+                    .applyToEither(firstConnection.shutOut(), first -> first)
+                    .applyToEither(doneElsewhere(started), first -> first);
             CompletableFuture.anyOf(closed, taken).join();
             givenUp = taken.getNow(null);
         }
@@ -169,19 +170,10 @@ public final class Run {
             return null;
         }
         RunNarrator account = new RunNarrator(narrator, locks, key, launch.program(), options.child.awaitsReady());
-        // REPORT, whatever the lease: a process can't ignore SIGKILL, it can only die late. Halting this JVM would not
-        // speed that up, and nothing would be left to confirm the death.
-        Highlander highlander = Highlander.with(locks)
-                .whenStuck(WhenStuck.REPORT)
-                .backoff(options.child.backoff())
-                .standAside(Duration.ZERO) // the key is free during each backoff, so a standby gets it anyway
-                .withoutShutdownHook();
+        Highlander highlander = highlander(locks, options.storedRequestsOnly).backoff(options.child.backoff());
         highlander = options.podLabel.apply(highlander);
         if (options.address != null) {
             highlander = highlander.address(options.address);
-        }
-        if (options.storedRequestsOnly) {
-            highlander = highlander.storedRequestsOnly();
         }
         if (metrics != null) {
             highlander = highlander.listener(metrics.listener());
@@ -191,10 +183,7 @@ public final class Run {
         if (page != null) {
             highlander = highlander.listener(page);
         }
-        options.hook.ifPresent(hook -> {
-            hook.begin(key, locks.node().name());
-            hook.followConflicts(locks);
-        });
+        options.hook.ifPresent(hook -> hook.begin(key, locks));
         Singleton started = highlander.start(
                 key,
                 highlander
@@ -218,6 +207,17 @@ public final class Run {
         return started;
     }
 
+    /** The settings that all commands have. */
+    public static Highlander highlander(Locks locks, boolean storedRequestsOnly) {
+        // REPORT, whatever the lease: a process can't ignore SIGKILL, it can only die late. Halting this JVM would not
+        // speed that up, and nothing would be left to confirm the death.
+        Highlander highlander = Highlander.with(locks)
+                .whenStuck(WhenStuck.REPORT)
+                .standAside(Duration.ZERO) // the key is free during each backoff, so a standby gets it anyway
+                .withoutShutdownHook();
+        return storedRequestsOnly ? highlander.storedRequestsOnly() : highlander;
+    }
+
     private void hear(Condition condition, RunNarrator account, FirstConnection firstConnection) {
         synchronized (conditions) {
             if (!gaveUp) { // ignore late reports of the cancelled attempt
@@ -229,6 +229,16 @@ public final class Run {
             options.manager.condition(condition);
             firstConnection.condition(condition);
         }
+    }
+
+    private CompletableFuture<GivenUp> doneElsewhere(Singleton run) {
+        return options.recorder
+                .map(recorder -> recorder.doneElsewhere(run))
+                .orElseGet(CompletableFuture::new)
+                .thenApply(why -> {
+                    narrator.mention(why);
+                    return new GivenUp(ExitStatus.OK, "");
+                });
     }
 
     /** Another holder is routine for {@code --if-free}. A standstill is not, because no node may run the job then. */

@@ -8,7 +8,6 @@ import dev.highlander.cli.log.Countdown;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
-import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -22,7 +21,7 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the course of a run: each change of state, each problem, and the holder of the key. */
-final class RunNarrator implements SingletonListener {
+public final class RunNarrator implements SingletonListener {
     /** A state that lasts less than this is not reported. */
     private static final Duration BRIEF = Duration.ofMillis(300);
 
@@ -34,11 +33,10 @@ final class RunNarrator implements SingletonListener {
     private final String program;
     private final boolean awaitsReady;
     private final Duration stuckPatience;
+    private final ConditionNarrator conditions;
 
     private State state = State.CLOSED;
     private boolean lost;
-    private boolean troubled;
-    private @Nullable Problem problem;
     private @Nullable Future<?> asking;
     private @Nullable String standingBy;
 
@@ -51,6 +49,7 @@ final class RunNarrator implements SingletonListener {
         this.stuckPatience = stuckPatience;
         this.awaitsReady = awaitsReady;
         this.narrator = narrator;
+        this.conditions = new ConditionNarrator(narrator);
         this.locks = locks;
         this.key = key;
         this.program = program;
@@ -66,33 +65,28 @@ final class RunNarrator implements SingletonListener {
 
     /** Reports the end of a command that will be restarted. */
     private void tellEnd(Transition transition) {
-        if (transition.to() == State.STANDBY) {
-            Throwable cause = transition.cause().orElse(null);
-            String end = switch (transition.reason()) {
-                case COMPLETED -> Run.ended(program, 0);
-                case FAILED ->
-                    cause instanceof CommandFailedException failed
-                            ? Run.ended(program, failed.status())
-                            : (cause == null ? program + " failed" : cause.getMessage()) + "; the key is released";
-                case START_FAILED -> Run.notStarted(program, cause);
-                default -> "";
-            };
-            if (!end.isEmpty()) {
-                boolean failed = transition.reason() != Reason.COMPLETED;
-                tell(failed, end + ", and wanted again after a pause", details(transition));
-            }
+        String end = transition.to() == State.STANDBY ? end(program, transition) : "";
+        if (!end.isEmpty()) {
+            boolean failed = transition.reason() != Reason.COMPLETED;
+            narrator.tell(failed, end + ", and wanted again after a pause", details(transition));
         }
     }
 
-    private void tell(boolean isTrouble, String text, Map<String, ?> details) {
-        if (isTrouble) {
-            narrator.say(text, details);
-        } else {
-            narrator.mention(text, details);
-        }
+    /** Describes the end of a command that has ended by itself; empty for any other transition. */
+    public static String end(String program, Transition transition) {
+        Throwable cause = transition.cause().orElse(null);
+        return switch (transition.reason()) {
+            case COMPLETED -> Run.ended(program, 0);
+            case FAILED ->
+                cause instanceof CommandFailedException failed
+                        ? Run.ended(program, failed.status())
+                        : (cause == null ? program + " failed" : cause.getMessage()) + "; the key is released";
+            case START_FAILED -> Run.notStarted(program, cause);
+            default -> "";
+        };
     }
 
-    private static Map<String, Object> details(Transition transition) {
+    public static Map<String, Object> details(Transition transition) {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("from", transition.from());
         details.put("state", transition.to());
@@ -121,7 +115,7 @@ final class RunNarrator implements SingletonListener {
             case RUNNING -> narrator.mention("running " + program + term, details);
             case STOPPING -> {
                 lost = !why(reason).isEmpty();
-                tell(lost, why(reason) + "stopping " + program, details);
+                narrator.tell(lost, why(reason) + "stopping " + program, details);
             }
             case STUCK -> narrator.after(stuckPatience, () -> tellStuck(details));
             case STARTING -> {
@@ -147,7 +141,7 @@ final class RunNarrator implements SingletonListener {
         }
     }
 
-    static String why(Reason reason) {
+    public static String why(Reason reason) {
         return switch (reason) {
             case DISCONNECTED -> "lost the key, since the lock service is out of reach: ";
             case EXPIRED -> "lost the key, since it was not confirmed in time: ";
@@ -169,9 +163,9 @@ final class RunNarrator implements SingletonListener {
     private void standBy(State from, Reason reason, Map<String, ?> details) {
         standingBy = null;
         if (from == State.SETTLING) {
-            tell(!why(reason).isEmpty(), why(reason) + "standing by", details);
+            narrator.tell(!why(reason).isEmpty(), why(reason) + "standing by", details);
         } else if (from == State.STOPPING || from == State.STUCK) {
-            tell(lost, program + " is stopped; standing by", details);
+            narrator.tell(lost, program + " is stopped; standing by", details);
         }
         asking = narrator.every(BRIEF, ASK_AGAIN, this::askForHolder);
     }
@@ -214,18 +208,7 @@ final class RunNarrator implements SingletonListener {
                         .orElse("");
     }
 
-    /** Reports each problem once, and reports its end. */
-    synchronized void condition(Condition condition) {
-        Problem present = condition.problem().orElse(null);
-        if (present != null && !present.equals(problem)) {
-            boolean isFirstWait = condition.phase() != Phase.READY && condition.isReached();
-            troubled |= !isFirstWait;
-            tell(!isFirstWait, present.toString(), Map.of("code", present.code()));
-            problem = present;
-        } else if (condition.phase() == Phase.READY && problem != null) {
-            tell(troubled, "the lock service can be used again", Map.of());
-            troubled = false;
-            problem = null;
-        }
+    void condition(Condition condition) {
+        conditions.condition(condition);
     }
 }

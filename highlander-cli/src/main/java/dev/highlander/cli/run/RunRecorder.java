@@ -1,5 +1,7 @@
 package dev.highlander.cli.run;
 
+import dev.highlander.Singleton;
+import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.cli.log.Narrator;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,7 @@ public final class RunRecorder {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 500;
+    private static final long STANDBY_LOOK_NANOS = 3_000_000_000L;
     /** The code of a lock service that stores no records because nobody has asked for them. */
     private static final String NOT_ASKED_FOR = "JOBS_NOT_STORED";
 
@@ -84,6 +88,23 @@ public final class RunRecorder {
                 throw e;
             }
         };
+    }
+
+    /** Completes with the reason if a scheduled job has done the work while {@code run} stands by. */
+    CompletableFuture<String> doneElsewhere(Singleton run) {
+        CompletableFuture<String> done = new CompletableFuture<>();
+        EarlierRuns runs = earlier;
+        if (runs != null) {
+            Time.system().fork("highlander-once-per", () -> {
+                while (!done.isDone()) {
+                    LockSupport.parkNanos(STANDBY_LOOK_NANOS);
+                    if (run.state() == State.STANDBY && locks.condition().isReached()) {
+                        runs.doneByScheduler(run.key()).ifPresent(done::complete);
+                    }
+                }
+            });
+        }
+        return done;
     }
 
     private Optional<CommandRuns> runs(Term term) {

@@ -18,7 +18,7 @@ public final class Signals {
      * Calls {@code handler} on a new thread for each signal of that name. Does nothing if the JVM or the system lacks the
      * signal, or if it was ignored at the start, as under {@code nohup}.
      */
-    static void handle(String name, Consumer<String> handler) {
+    public static void handle(String name, Consumer<String> handler) {
         try {
             // By reflection: the compiler warns of this class in a way that can't be switched off.
             Class<?> signal = Class.forName("sun.misc.Signal");

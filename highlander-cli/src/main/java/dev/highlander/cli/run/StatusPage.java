@@ -19,9 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a run, as JSON. It is built from events, and needs no I/O. */
-final class StatusPage implements SingletonListener {
-    private static final long LEASES_APART = 3;
-
+final class StatusPage implements SingletonListener, StatusServer.Page {
     /**
      * The facts of a run that never change.
      *
@@ -44,8 +42,7 @@ final class StatusPage implements SingletonListener {
         this.facts = facts;
         this.clock = clock;
         this.since = now;
-        this.health =
-                new Health(LEASES_APART * facts.lease.orElse(Lease.DEFAULT).nanos(), clock.getAsLong());
+        this.health = Health.of(facts.lease.orElse(Lease.DEFAULT), clock.getAsLong());
     }
 
     @Override
@@ -71,27 +68,32 @@ final class StatusPage implements SingletonListener {
         health.condition(condition, clock.getAsLong());
     }
 
-    synchronized boolean isHealthy() {
+    @Override
+    public synchronized boolean isHealthy() {
         return health.complaint(state, clock.getAsLong()).isEmpty();
     }
 
     /** The command runs here, and is ready. */
-    synchronized boolean isReady() {
+    @Override
+    public synchronized boolean isReady() {
         return state == State.RUNNING;
     }
 
-    synchronized String health() {
+    @Override
+    public synchronized String health() {
         return JsonLine.of(healthFields());
     }
 
-    synchronized String readiness() {
+    @Override
+    public synchronized String readiness() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("ready", isReady());
         fields.put("state", state);
         return JsonLine.of(fields);
     }
 
-    synchronized String state() {
+    @Override
+    public synchronized String state() {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("key", facts.key);
         fields.put("namespace", facts.namespace);
@@ -106,32 +108,13 @@ final class StatusPage implements SingletonListener {
                 "leaseMillis",
                 facts.lease.map(lease -> lease.length().toMillis()).orElse(null));
         fields.put("standstill", standstill.get().orElse(null));
-        labelProblem.get().ifPresent(problem -> fields.put("labelProblem", fields(problem)));
+        labelProblem.get().ifPresent(problem -> fields.put("labelProblem", Health.fields(problem)));
         fields.put("health", healthFields());
-        fields.put("lockService", lockServiceFields());
+        fields.put("lockService", Health.fields(health.present()));
         return JsonLine.of(fields);
     }
 
     private Map<String, @Nullable Object> healthFields() {
-        Optional<String> complaint = health.complaint(state, clock.getAsLong());
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("healthy", complaint.isEmpty());
-        fields.put("complaint", complaint.orElse(null));
-        return fields;
-    }
-
-    private Map<String, @Nullable Object> lockServiceFields() {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("phase", health.present().phase());
-        fields.put("problem", health.present().problem().map(StatusPage::fields).orElse(null));
-        return fields;
-    }
-
-    private static Map<String, Object> fields(Problem problem) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("code", problem.code());
-        fields.put("what", problem.what());
-        fields.put("remedy", problem.remedy());
-        return fields;
+        return Health.fields(health.complaint(state, clock.getAsLong()));
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the state of a run by HTTP. It changes nothing, and shows no secret. */
+/** Serves the state of a run or an agent by HTTP. It changes nothing, and shows no secret. */
 public final class StatusServer {
     private static final String OK = "200 OK";
     private static final String UNAVAILABLE = "503 Service Unavailable";
@@ -17,8 +17,21 @@ public final class StatusServer {
     private final HttpPort port;
     private volatile @Nullable Pages pages;
 
-    /** The pages of a run, from which requests are answered. */
-    private record Pages(StatusPage status, MetricsPage metrics) {}
+    /** The state of a run or an agent. Each text is JSON. No method may wait for the lock service. */
+    public interface Page {
+        boolean isHealthy();
+
+        boolean isReady();
+
+        String health();
+
+        String readiness();
+
+        String state();
+    }
+
+    /** The pages from which requests are answered. */
+    private record Pages(Page status, MetricsPage metrics) {}
 
     private record Reply(String status, String type, String body) {
         static Reply json(String status, String json) {
@@ -48,7 +61,7 @@ public final class StatusServer {
         return made;
     }
 
-    void show(StatusPage status, MetricsPage metrics) {
+    public void show(Page status, MetricsPage metrics) {
         pages = new Pages(status, metrics);
     }
 
@@ -82,7 +95,7 @@ public final class StatusServer {
     }
 
     private static Reply answer(String path, Pages pages) {
-        StatusPage page = pages.status;
+        Page page = pages.status;
         return switch (path) {
             case "/health" -> Reply.json(page.isHealthy() ? OK : UNAVAILABLE, page.health());
             case "/ready" -> Reply.json(page.isReady() ? OK : UNAVAILABLE, page.readiness());

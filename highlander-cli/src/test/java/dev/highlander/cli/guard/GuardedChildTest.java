@@ -82,7 +82,7 @@ class GuardedChildTest {
         return new GuardedChild(
                 new ProcessTree("sleep", process, "nobody-has-this-word", Enclosure.NONE),
                 SILENT,
-                new Deadline(term, Duration.ofMillis(40), SILENT),
+                new Deadline(term::remaining, Duration.ofMillis(40), SILENT),
                 grace,
                 OnLoss.TERM,
                 alarm,

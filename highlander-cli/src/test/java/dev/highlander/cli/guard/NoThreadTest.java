@@ -69,7 +69,7 @@ class NoThreadTest {
         GuardedChild child = new GuardedChild(
                 new ProcessTree("job", new Untold(), "nobody-has-this-word", Enclosure.NONE),
                 guard,
-                new Deadline(new ForEver(), Duration.ZERO, guard),
+                new Deadline(new ForEver()::remaining, Duration.ZERO, guard),
                 Duration.ofSeconds(1),
                 OnLoss.TERM,
                 (what, stopping) -> {},

@@ -43,16 +43,21 @@ public record Tree(List<ProcessHandle> processes) {
 
     /** The {@code count}th that the wrapper has started. */
     static Tree await(Wrapper wrapper, int count) throws InterruptedException {
+        return await(wrapper, "", count);
+    }
+
+    /** The same for a job of an agent, whose lines begin with {@code prefix}. */
+    static Tree await(Wrapper wrapper, String prefix, int count) throws InterruptedException {
         for (String name : NAMES) {
-            wrapper.awaitOutCount(name + " ", count);
+            wrapper.awaitOutCount(prefix + name + " ", count);
         }
         return new Tree(NAMES.stream()
                 .map(name -> wrapper.out().stream()
-                        .filter(line -> line.startsWith(name + " "))
+                        .filter(line -> line.startsWith(prefix + name + " "))
                         .skip(count - 1)
                         .findFirst()
                         .orElseThrow())
-                .flatMap(line -> wrapper.outside(Long.parseLong(line.substring(line.indexOf(' ') + 1))).stream())
+                .flatMap(line -> wrapper.outside(Long.parseLong(line.substring(line.lastIndexOf(' ') + 1))).stream())
                 .toList());
     }
 

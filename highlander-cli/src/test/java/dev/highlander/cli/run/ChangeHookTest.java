@@ -81,7 +81,8 @@ class ChangeHookTest {
     }
 
     private ChangeHook hook(String script) {
-        return new ChangeHook(script, new Launch(List.of("job"), List.of("job"), Set.of(), ""), narrator);
+        return new ChangeHook(
+                script, new Launch(List.of("job"), List.of("job"), new Inherited(Set.of()), ""), narrator);
     }
 
     private static Term term(boolean held) {

@@ -1,0 +1,158 @@
+package dev.highlander.cli;
+
+import dev.highlander.cli.agent.Account;
+import dev.highlander.cli.agent.AgentProcess;
+import dev.highlander.cli.agent.Host;
+import dev.highlander.cli.agent.OutputFiles;
+import dev.highlander.cli.agent.OutputLog;
+import dev.highlander.cli.guard.AgentGuards;
+import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.jobfile.CrontabImport;
+import dev.highlander.cli.jobfile.JobFile;
+import dev.highlander.cli.jobfile.NextTicks;
+import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.place.NodeOptions;
+import dev.highlander.cli.place.Place;
+import dev.highlander.cli.run.HttpOptions;
+import dev.highlander.cli.run.StatusServer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "agent",
+        customSynopsis = {
+            "highlander agent [--locks URL] [OPTIONS] FILE",
+            "       highlander agent --check FILE",
+            "       highlander agent --import [--user NAME] CRONTAB%n"
+        },
+        header = "Runs the daemons and scheduled commands of a job file, each on one node.",
+        description = {
+            "Start an agent with the same file on each machine. Each job has a key, and runs where its key is held. The"
+                    + " output of the jobs goes to standard output, with the key before each line.",
+            "",
+            "SIGHUP reads the file again, and applies what has changed. A file with errors is refused, and the jobs go on."
+                    + " SIGTERM and SIGINT stop all jobs: each gets SIGTERM, and SIGKILL after its grace. To let scheduled"
+                    + " runs finish, drain the node first.%n",
+        },
+        exitCodeList = {
+            "0:a signal has stopped the agent, or the file has passed --check",
+            "64:the job file, the command line, a variable or the configuration file is wrong",
+            "69:the lock service could not be used within --connect-timeout",
+            "70:a bug in highlander",
+            "71:the system refused a resource that highlander needs, such as a guard or the port of --http",
+            "78:the lock service refused this node when it first connected, and retrying won't help",
+        },
+        footer = {
+            "  crontab -l | highlander agent --import - >jobs.yaml",
+            "  highlander agent --check jobs.yaml",
+            "  highlander agent --locks postgres://user@db.example/app --http 9100 jobs.yaml",
+        })
+final class AgentCommand extends PlaceCommand {
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "The job file, or the crontab to import.")
+    private @Nullable Path file;
+
+    @Option(
+            names = "--check",
+            order = 1,
+            description = "Run nothing. Print the errors of the file on this machine, or the next ticks of its jobs.")
+    private boolean checks;
+
+    @Option(
+            names = "--import",
+            order = 2,
+            description = "Run nothing. Print a job file for a crontab; - is standard input.")
+    private boolean imports;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            order = 3,
+            description = "With --import: the owner of the crontab. Default: the present user.")
+    private @Nullable String user;
+
+    @Mixin
+    private final NodeOptions how = new NodeOptions();
+
+    @Mixin
+    private final AgentGuards guards = new AgentGuards();
+
+    @Mixin
+    private final HttpOptions http = new HttpOptions();
+
+    @Mixin
+    private final OutputFiles outputs = new OutputFiles();
+
+    @Option(names = "--quiet", order = 89, description = "Write only warnings, failures and the output of the jobs.")
+    private boolean quiet;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        logging.configure();
+        Path given = file;
+        if (given == null) {
+            throw FailedException.usage(
+                    "There is no file. Give the path of " + (imports ? "a crontab." : "a job file."));
+        }
+        if (checks && imports) {
+            throw FailedException.usage("--check reads a job file, and --import writes one. Give one of them.");
+        }
+        if (imports) {
+            return imported(given);
+        }
+        Account account = Account.own(environment);
+        JobFile jobs = JobFile.read(given, account.isRoot());
+        jobs.errors().forEach(error -> tell("ERROR", error));
+        if (!jobs.errors().isEmpty()) {
+            return ExitStatus.USAGE;
+        }
+        return checks ? checked(given, jobs, account) : run(given, jobs, account);
+    }
+
+    private int imported(Path crontab) {
+        CrontabImport result = CrontabImport.of(crontab, Optional.ofNullable(user));
+        result.remarks().forEach(remark -> tell("WARN", remark));
+        out.print(result.yaml());
+        out.flush();
+        return ExitStatus.OK;
+    }
+
+    private int checked(Path path, JobFile jobs, Account account) {
+        out.print(NextTicks.describe(jobs, Instant.now()));
+        Host host = new Host(account, environment);
+        List<String> hindrances = jobs.jobs().stream()
+                .flatMap(job -> host.hindrance(job).stream()
+                        .map(why -> path + ":" + job.line() + ": " + job.key() + " can't run on this machine. " + why))
+                .toList();
+        hindrances.forEach(each -> tell("ERROR", each));
+        return hindrances.isEmpty() ? ExitStatus.OK : ExitStatus.USAGE;
+    }
+
+    private int run(Path path, JobFile jobs, Account account) throws InterruptedException {
+        where.refuseLedger(how);
+        how.needJobRecords();
+        Place place = where.place(environment, how);
+        Narrator narrator = new Narrator(
+                err, false, logging.format(), Map.of("node", how.node().name()), quiet);
+        StatusServer server = http.open(narrator);
+        guards.start(environment, place.lease(how), narrator);
+        AgentProcess process = new AgentProcess(
+                path,
+                account,
+                new AgentProcess.Connection(place, where.namespace(), how),
+                guards,
+                narrator,
+                new OutputLog(out, logging.format()),
+                outputs.directory(environment),
+                environment);
+        return process.run(jobs, how, server);
+    }
+}

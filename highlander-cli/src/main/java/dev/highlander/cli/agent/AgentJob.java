@@ -1,0 +1,139 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.TermStart;
+import dev.highlander.cli.guard.GuardedCommand;
+import dev.highlander.cli.jobfile.JobDefinition;
+import dev.highlander.cli.jobfile.JobDefinition.Timing;
+import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.run.ChangeHook;
+import dev.highlander.cli.run.Launch;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Run;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One version of one job, from the claim of its key to the end of its singleton. */
+final class AgentJob implements ScheduledCommand.Listener {
+    private static final long OUTPUT_NANOS = 1_000_000_000L;
+    /** A standby notices a free key within this time. */
+    private static final Duration ASIDE = Duration.ofSeconds(2);
+
+    private final JobDefinition job;
+    private final Agent.Parts parts;
+    private final Narrator narrator;
+    private final JobSurroundings surroundings;
+    private final Launch launch;
+    private final GuardedCommand command;
+    private final Optional<ChangeHook> hook;
+    private final Optional<Pings> pings;
+    private volatile @Nullable ScheduledCommand scheduled;
+    private volatile @Nullable Singleton singleton;
+
+    AgentJob(Host.Setup setup, Agent.Parts parts) {
+        this.job = setup.job();
+        this.parts = parts;
+        this.narrator = parts.narrator().about(job.key().toString());
+        this.surroundings = new JobSurroundings(setup, parts, narrator);
+        this.launch = job.child().launch(job.words(), surroundings);
+        GuardedCommand.Task task = new GuardedCommand.Task(
+                job.key(),
+                parts.place().scope(job.key(), parts.locks()),
+                parts.locks().guarantee().lease().isEmpty(),
+                parts.lease(),
+                job.child().grace(),
+                launch);
+        this.command = parts.guards().command(task, job.killsOnLoss(), narrator::say);
+        this.hook = job.child().hook(launch, narrator);
+        this.pings = job.timing()
+                .flatMap(Timing::ping)
+                .map(monitor -> new Pings(monitor, failure -> {
+                    parts.failedPings().incrementAndGet();
+                    narrator.say(failure);
+                }));
+    }
+
+    JobDefinition definition() {
+        return job;
+    }
+
+    /** Claims the key. */
+    Singleton start(Highlander shared) {
+        Highlander highlander = job.child()
+                .podLabel(parts.environment())
+                .apply(shared)
+                .backoff(job.child().backoff())
+                .preferredNodes(job.preferredNodes().toArray(String[]::new))
+                .avoidedNodes(job.avoidedNodes().toArray(String[]::new))
+                .listener(
+                        new JobNarrator(narrator, launch.program(), job.timing().isEmpty()));
+        highlander = job.address().map(highlander::address).orElse(highlander);
+        ChildSpec spec =
+                job.timing().isPresent() ? scheduled(highlander, job.timing().get()) : daemon(highlander);
+        Singleton started = highlander.start(job.key(), spec);
+        singleton = started;
+        return started;
+    }
+
+    private ChildSpec daemon(Highlander highlander) {
+        TermStart ready = job.child().untilReady(command, launch);
+        hook.ifPresent(one -> one.begin(job.key(), parts.locks()));
+        return highlander
+                .child(job.key().toString(), hook.map(one -> one.around(ready)).orElse(ready))
+                .restart(job.child().restart())
+                .shutdown(job.child().shutdown());
+    }
+
+    /** The grace has no limit, so that a drain or a reload lets a run finish. */
+    private ChildSpec scheduled(Highlander highlander, Timing timing) {
+        ScheduledCommand task = new ScheduledCommand(job, command, launch, parts.lease(), narrator, this);
+        scheduled = task;
+        JobSpec spec = JobSpec.of(job.key().toString(), timing.schedule(), task)
+                .retries(timing.retries(), timing.retryPause())
+                .overlap(timing.overlap())
+                .errorHandler((run, failure) -> {}); // the task has told the user
+        spec = timing.timeLimit().map(spec::timeLimit).orElse(spec);
+        spec = timing.catchUp().map(spec::catchUp).orElse(spec);
+        return highlander
+                .jobs(spec.name(), timing.startedByAnybody() ? spec.startedByAnybody() : spec)
+                .shutdown(Shutdown.forEver());
+    }
+
+    @Override
+    public void begins() {
+        pings.ifPresent(Pings::started);
+    }
+
+    /** A retry is left to another machine if one stands by, because the failure may be this machine's. */
+    @Override
+    public void ended(Run run, boolean succeeded) {
+        var unused = surroundings.flush();
+        pings.ifPresent(monitor -> monitor.ended(succeeded));
+        Singleton own = singleton;
+        int retries = job.timing().map(Timing::retries).orElse(0);
+        if (own != null && !succeeded && !run.isByHand() && run.attempt() <= retries) {
+            own.stepDown(ASIDE);
+        }
+    }
+
+    /** Stops a scheduled run, which the end of the singleton would wait for. */
+    void agentEnds() {
+        ScheduledCommand task = scheduled;
+        if (task != null) {
+            task.agentEnds();
+        }
+    }
+
+    /** Call this after the end of the singleton. Blocks for the last script, and completes after the last ping and output. */
+    CompletableFuture<?> finish() {
+        launch.drain(OUTPUT_NANOS);
+        hook.ifPresent(ChangeHook::close);
+        return CompletableFuture.allOf(
+                surroundings.flush(), pings.map(Pings::sent).orElse(CompletableFuture.completedFuture(null)));
+    }
+}

@@ -1,0 +1,134 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.Highlander;
+import dev.highlander.cli.guard.AgentGuards;
+import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.cli.jobfile.JobFile;
+import dev.highlander.cli.log.LogSetup;
+import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.place.NodeOptions;
+import dev.highlander.cli.place.Place;
+import dev.highlander.cli.run.ConditionNarrator;
+import dev.highlander.cli.run.FirstConnection;
+import dev.highlander.cli.run.MetricsPage;
+import dev.highlander.cli.run.Run;
+import dev.highlander.cli.run.ServiceManager;
+import dev.highlander.cli.run.Signals;
+import dev.highlander.cli.run.StatusServer;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Namespace;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The life of {@code highlander agent}: its connection, its port, its signals and its end. */
+public final class AgentProcess {
+    private final Path file;
+    private final Account account;
+    private final Agent.Parts parts;
+    private final ExecutorService reloads = Executors.newSingleThreadExecutor(Threads.named("highlander-reload"));
+    /** Completes with the exit status. */
+    private final CompletableFuture<Integer> ends = new CompletableFuture<>();
+
+    /** The lock service of an agent, and its settings. */
+    public record Connection(Place place, Namespace namespace, NodeOptions how) {}
+
+    /** Connects, and starts no job yet. */
+    public AgentProcess(
+            Path file,
+            Account account,
+            Connection to,
+            AgentGuards guards,
+            Narrator narrator,
+            OutputLog log,
+            Path outputDirectory,
+            Map<String, String> environment) {
+        Lease lease = to.place.lease(to.how);
+        this.file = file;
+        this.account = account;
+        this.parts = new Agent.Parts(
+                to.place,
+                to.namespace,
+                to.place.open(to.how.node(), lease),
+                lease,
+                guards,
+                narrator,
+                log,
+                new OutputKeeper(narrator),
+                outputDirectory,
+                new AtomicLong(),
+                environment);
+    }
+
+    /** Runs the jobs until a signal comes or the first connection fails, and returns the exit status. */
+    public int run(JobFile first, NodeOptions how, @Nullable StatusServer server) {
+        Locks locks = parts.locks();
+        Highlander highlander = Run.highlander(locks, how.storedRequestsOnly());
+        MetricsPage metrics = server == null ? null : new MetricsPage(locks);
+        Agent agent = new Agent(parts, metrics == null ? highlander : highlander.listener(metrics.listener()), account);
+        AgentPage page = new AgentPage(agent, parts);
+        if (server != null && metrics != null) {
+            page.addTo(metrics);
+            server.show(page, metrics);
+        }
+        reload(agent, () -> first);
+        Signals.handle("HUP", signal -> reload(agent, () -> JobFile.read(file, account.isRoot())));
+        Signals.handle("TERM", signal -> ends.complete(ExitStatus.OK));
+        Signals.handle("INT", signal -> ends.complete(ExitStatus.OK));
+        parts.place().tellWait(locks, parts.narrator());
+        follow(page, new FirstConnection(how.connectTimeout(parts.place())));
+
+        int status = ends.join();
+        parts.narrator().mention("stopping all jobs");
+        agent.stop();
+        parts.narrator().close();
+        LogSetup.end();
+        return status;
+    }
+
+    private void reload(Agent agent, Supplier<JobFile> reading) {
+        var unused = CompletableFuture.runAsync(() -> agent.apply(reading.get()), reloads)
+                .exceptionally(bug -> {
+                    System.getLogger("dev.highlander.cli")
+                            .log(Level.ERROR, "The job file was applied in part, because of a bug.", bug);
+                    return null;
+                });
+    }
+
+    private void follow(AgentPage page, FirstConnection first) {
+        ConditionNarrator account = new ConditionNarrator(parts.narrator());
+        ServiceManager manager = new ServiceManager(parts.environment(), parts.narrator());
+        Object inOrder = new Object();
+        Consumer<Condition> hear = condition -> {
+            synchronized (inOrder) {
+                if (!ends.isDone()) {
+                    account.condition(condition);
+                }
+                page.condition(condition);
+                manager.condition(condition);
+                first.condition(condition);
+            }
+        };
+        synchronized (inOrder) {
+            var unused = parts.locks().listen(hear);
+            hear.accept(parts.locks().condition());
+        }
+        first.begin();
+        first.decided()
+                .thenAccept(verdict -> verdict.ifPresent(givenUp -> {
+                    if (!givenUp.message().isEmpty()) {
+                        parts.narrator().say(givenUp.message());
+                    }
+                    ends.complete(givenUp.status());
+                }));
+    }
+}

@@ -1,0 +1,135 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.PrintableText;
+import dev.highlander.cli.jobfile.EnvironmentFile;
+import dev.highlander.cli.jobfile.JobDefinition;
+import dev.highlander.cli.run.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds out how a job runs on this machine. One instance serves one reading of the file, because it remembers the users. */
+public final class Host {
+    private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    /** The only variables that a job inherits. All others may be credentials of the agent. */
+    private static final List<String> INHERITED = List.of("LANG", "TZ");
+    /** This runs as the job's user, and finds the program by the job's PATH. */
+    private static final String ENTER = "cd -- \"$0\" && exec \"$@\"";
+
+    private final Account own;
+    private final Map<String, String> environment;
+    private final Map<String, Optional<Account>> accounts = new HashMap<>();
+
+    /** A job can't run on this machine. The message says why, and what to do. */
+    static final class UnfitException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        UnfitException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    /** The user, the directory and the variables of a job. */
+    record Setup(JobDefinition job, List<String> prefix, Map<String, String> variables, boolean isRoot) {
+        /** Reads the file of variables anew, so that a changed secret needs no reload. */
+        ProcessBuilder prepare(List<String> words) throws IOException {
+            List<String> all = new ArrayList<>(prefix);
+            all.addAll(words);
+            ProcessBuilder builder = new ProcessBuilder(all).inheritIO();
+            builder.environment().clear();
+            builder.environment().putAll(present());
+            return builder;
+        }
+
+        private Map<String, String> present() throws IOException {
+            Map<String, String> all = new HashMap<>(variables);
+            if (job.environmentFile().isPresent()) {
+                all.putAll(EnvironmentFile.read(job.environmentFile().get(), isRoot));
+            }
+            all.putAll(job.environment());
+            return all;
+        }
+    }
+
+    public Host(Account own, Map<String, String> environment) {
+        this.own = own;
+        this.environment = environment;
+    }
+
+    /** The reason why {@code job} can't run here; empty if it can. */
+    public Optional<String> hindrance(JobDefinition job) {
+        try {
+            var unused = setUp(job);
+            return Optional.empty();
+        } catch (UnfitException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
+    }
+
+    Setup setUp(JobDefinition job) throws UnfitException {
+        Account user = job.user().isEmpty() ? own : account(job.user().get());
+        Path directory = job.workingDirectory().orElse(Files.isDirectory(user.home()) ? user.home() : Path.of("/"));
+        if (!Files.isDirectory(directory)) {
+            throw new UnfitException("The working directory " + directory + " does not exist. Create it.");
+        }
+        // A session of its own keeps a script's "kill 0" away from the agent and the other jobs.
+        List<String> prefix = new ArrayList<>(List.of(tool("setsid")));
+        if (!user.uid().equals(own.uid())) {
+            prefix.addAll(
+                    List.of(tool("setpriv"), "--reuid", user.uid(), "--regid", user.gid(), "--init-groups", "--"));
+        }
+        prefix.addAll(List.of("/bin/sh", "-c", ENTER, directory.toString()));
+        Setup setup = new Setup(job, prefix, variables(user), own.isRoot());
+        try {
+            String program = job.words().get(0);
+            Program.check(program.contains("/") ? directory.resolve(program).toString() : program, setup.present());
+            var unused = job.child().podLabel(environment);
+        } catch (IOException | FailedException e) {
+            throw new UnfitException(String.valueOf(e.getMessage()));
+        }
+        return setup;
+    }
+
+    private Account account(String user) throws UnfitException {
+        if (user.equals(own.name())) {
+            return own;
+        }
+        Account found = accounts.computeIfAbsent(user, name -> Account.named(name, environment))
+                .orElseThrow(() -> new UnfitException(
+                        "The user " + PrintableText.of(user) + " does not exist here. Create it, or name another."));
+        if (!own.isRoot() && !found.uid().equals(own.uid())) {
+            throw new UnfitException("The agent runs as " + own.name() + ", so it can't become " + found.name()
+                    + ". Run the agent as that user or as root, or leave user out.");
+        }
+        return found;
+    }
+
+    private String tool(String name) throws UnfitException {
+        return Program.find(name, environment)
+                .orElseThrow(() -> new UnfitException("The agent needs " + name + ". Install util-linux."))
+                .toAbsolutePath()
+                .toString();
+    }
+
+    private Map<String, String> variables(Account user) {
+        Map<String, String> variables = new HashMap<>(Map.of(
+                "PATH",
+                PATH,
+                "SHELL",
+                "/bin/sh",
+                "HOME",
+                user.home().toString(),
+                "USER",
+                user.name(),
+                "LOGNAME",
+                user.name()));
+        INHERITED.stream().filter(environment::containsKey).forEach(name -> variables.put(name, environment.get(name)));
+        return variables;
+    }
+}

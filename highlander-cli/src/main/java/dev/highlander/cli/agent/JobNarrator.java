@@ -1,0 +1,52 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.Highlander;
+import dev.highlander.SingletonListener;
+import dev.highlander.State;
+import dev.highlander.Transition;
+import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.run.RunNarrator;
+import java.time.Duration;
+import java.util.Map;
+
+/** Reports the changes of a job's singleton. Standing by and settling are left out, because an agent has hundreds of keys. */
+record JobNarrator(Narrator narrator, String program, boolean isDaemon) implements SingletonListener {
+    /** A killed process takes a while to end on a busy machine. */
+    private static final Duration STUCK_PATIENCE = Duration.ofSeconds(5);
+
+    @Override
+    public void changed(Transition change) {
+        String lost = RunNarrator.why(change.reason());
+        Map<String, Object> details = RunNarrator.details(change);
+        if (change.to() == State.STUCK) {
+            narrator.after(
+                    STUCK_PATIENCE,
+                    () -> Highlander.find(change.key())
+                            .filter(singleton -> singleton.state() == State.STUCK)
+                            .ifPresent(singleton -> narrator.say(
+                                    program
+                                            + " was killed and has not ended. It may hang in the kernel, on a network file system for example.",
+                                    details)));
+        } else if (change.to() == State.STOPPING && !lost.isEmpty()) {
+            narrator.say(lost + (isDaemon ? "stopping " + program : "a run would be stopped"), details);
+        } else if (isDaemon) {
+            ofDaemon(change, details);
+        }
+    }
+
+    private void ofDaemon(Transition change, Map<String, Object> details) {
+        String end = RunNarrator.end(program, change);
+        if (change.to() == State.RUNNING) {
+            narrator.mention("running " + program + " (term " + change.token().orElse(0) + ")", details);
+        } else if (change.to() == State.STOPPING) {
+            narrator.mention("stopping " + program, details);
+        } else if (!end.isEmpty()) {
+            narrator.say(
+                    end
+                            + (change.to() == State.CLOSED
+                                    ? ", and not wanted here again"
+                                    : ", and wanted again after a pause"),
+                    details);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.cli.log.LogFormat;
+import java.io.PrintStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Writes the lines of all jobs to the agent's standard output. It has its own thread, so that a slow reader blocks no job. */
+public final class OutputLog {
+    private static final int MOST_WAITING_CHARS = 1 << 20;
+    /** The memory of a waiting line beside its text, so that empty lines count too. */
+    private static final int OVERHEAD = 64;
+
+    private final PrintStream out;
+    private final LogFormat format;
+    private final AtomicInteger waitingChars = new AtomicInteger();
+    private final AtomicLong dropped = new AtomicLong();
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Threads.named("highlander-output"));
+
+    public OutputLog(PrintStream out, LogFormat format) {
+        this.out = out;
+        this.format = format;
+    }
+
+    /** Returns false if the reader is too slow for this line. */
+    boolean offer(String key, String line) {
+        int size = line.length() + OVERHEAD;
+        if (waitingChars.addAndGet(size) > MOST_WAITING_CHARS) {
+            waitingChars.addAndGet(-size);
+            return false;
+        }
+        thread.execute(() -> {
+            out.println(format.output(key, line));
+            waitingChars.addAndGet(-size);
+        });
+        return true;
+    }
+
+    void countDropped(long lines) {
+        dropped.addAndGet(lines);
+    }
+
+    long dropped() {
+        return dropped.get();
+    }
+
+    /** Completes when the lines so far are written. */
+    CompletableFuture<?> flushed() {
+        return CompletableFuture.runAsync(out::flush, thread);
+    }
+}

@@ -1,0 +1,142 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.Term;
+import dev.highlander.cli.guard.GuardedCommand;
+import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.cli.jobfile.JobDefinition;
+import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.run.Launch;
+import dev.highlander.internal.job.CutShortException;
+import dev.highlander.job.JobTask;
+import dev.highlander.job.Run;
+import dev.highlander.lock.Lease;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.CommandFailedException;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Exit.Kind;
+import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.DurationText;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The task of a scheduled job: runs its command once, and returns only when all of the command's processes have ended. */
+final class ScheduledCommand implements JobTask {
+    private static final long OUTPUT_NANOS = 1_000_000_000L;
+
+    private final JobDefinition job;
+    private final GuardedCommand command;
+    private final Launch launch;
+    private final Lease lease;
+    private final Narrator narrator;
+    private final Listener listener;
+    /** Wakes the thread of the present run. Each run has its own, so that no callbacks pile up. */
+    private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
+
+    private volatile boolean agentEnds;
+
+    /** Hears of each run, on its thread. */
+    interface Listener {
+        void begins();
+
+        void ended(Run run, boolean succeeded);
+    }
+
+    ScheduledCommand(
+            JobDefinition job,
+            GuardedCommand command,
+            Launch launch,
+            Lease lease,
+            Narrator narrator,
+            Listener listener) {
+        this.job = job;
+        this.command = command;
+        this.launch = launch;
+        this.lease = lease;
+        this.narrator = narrator;
+        this.listener = listener;
+    }
+
+    /** Stops the present run, and any later one. */
+    void agentEnds() {
+        agentEnds = true;
+        wake.complete(null);
+    }
+
+    @Override
+    public void run(Run run) throws Exception {
+        boolean succeeded = false;
+        listener.begins();
+        try {
+            once(run);
+            succeeded = true;
+        } finally {
+            listener.ended(run, succeeded);
+        }
+    }
+
+    private void once(Run run) throws Exception {
+        CompletableFuture<Void> woken = new CompletableFuture<>();
+        wake = woken;
+        long beganNanos = System.nanoTime();
+        Child child = start(run);
+        CompletableFuture<Exit> ended = child.ended().toCompletableFuture();
+        var unused = ended.whenComplete((exit, thrown) -> woken.complete(null));
+        try {
+            if (!agentEnds) {
+                woken.get();
+            }
+        } catch (InterruptedException e) {
+            // Core asks for the stop, and records its reason: the time limit, or a lost key.
+        }
+        if (!ended.isDone()) {
+            stop(child, ended, run.term());
+        }
+        Exit exit = ended.join();
+        launch.drain(OUTPUT_NANOS);
+        Duration took = Duration.ofNanos(System.nanoTime() - beganNanos).truncatedTo(ChronoUnit.MILLIS);
+        int status = exit.status().orElse(ExitStatus.INTERNAL);
+        String after = " after " + DurationText.of(took);
+        if (exit.kind() == Kind.COMPLETED) {
+            narrator.mention("the run has succeeded" + after);
+        } else if (exit.kind() == Kind.STOPPED) {
+            narrator.say("the run was stopped" + after);
+            throw new CutShortException(agentEnds ? "its agent was stopped" : "its guard has ended it");
+        } else {
+            narrator.say("the run has failed with status " + status + after);
+            throw new CommandFailedException(launch.program(), status);
+        }
+    }
+
+    private Child start(Run run) throws IOException, InterruptedException {
+        String tick = run.tick().truncatedTo(ChronoUnit.SECONDS).toString();
+        narrator.mention("running " + launch.program() + (run.isByHand() ? " by hand" : " for " + tick)
+                + (run.attempt() > 1 ? ", try " + run.attempt() : ""));
+        try {
+            return command.start(
+                    run.term(), Map.of("HIGHLANDER_TICK", tick, "HIGHLANDER_ATTEMPT", Integer.toString(run.attempt())));
+        } catch (IOException e) {
+            narrator.say(launch.program() + " could not be started: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    /** Sends TERM, and KILL after the grace or at the next interrupt. */
+    private void stop(Child child, CompletableFuture<Exit> ended, Term term) throws ExecutionException {
+        StopReason why = term.isHeld() ? StopReason.SHUTDOWN : StopReason.LOST;
+        long graceNanos = job.child().grace().toNanos();
+        child.stop(why, Long.MAX_VALUE);
+        try {
+            ended.get(
+                    why == StopReason.LOST ? Math.min(graceNanos, lease.nanos() * 3 / 10) : graceNanos,
+                    TimeUnit.NANOSECONDS);
+        } catch (InterruptedException | TimeoutException e) {
+            child.kill(term.isHeld() ? why : StopReason.LOST);
+        }
+    }
+}

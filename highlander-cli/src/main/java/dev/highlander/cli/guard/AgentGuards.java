@@ -1,0 +1,103 @@
+package dev.highlander.cli.guard;
+
+import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.log.Narrator;
+import dev.highlander.lock.Lease;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Guards all commands of an agent with one process. A guard that has died or has killed is replaced at the next start. */
+public final class AgentGuards {
+    @Option(
+            names = "--guard-by",
+            paramLabel = "MEANS",
+            order = 36,
+            converter = GuardOptions.OfGuard.class,
+            completionCandidates = GuardOptions.OfGuard.class,
+            description = "How the guard finds the processes of a job, as for run: cgroup or portable. The agent has no"
+                    + " namespace. Default: auto, which is cgroup if available, and otherwise portable.")
+    private GuardChoice choice = GuardChoice.AUTO;
+
+    private final SharedScan scan = new SharedScan();
+    private Map<String, String> environment = Map.of();
+    private Duration margin = Duration.ZERO;
+    private volatile Enclosures kind = cookie -> Enclosure.NONE;
+    private @Nullable SharedGuard present;
+
+    /**
+     * Starts the first guard. Call this before any other process is started.
+     *
+     * @throws FailedException if no guard is available
+     */
+    public synchronized void start(Map<String, String> variables, Lease lease, Narrator narrator)
+            throws InterruptedException {
+        if (choice == GuardChoice.NAMESPACE) {
+            throw FailedException.usage(
+                    "The agent can't put its jobs into namespaces. Give --guard-by auto, cgroup or portable.");
+        }
+        environment = variables;
+        margin = Duration.ofNanos(lease.margin());
+        kind = choice.enclosures(environment);
+        try {
+            if (!MarkedProcesses.canBeFound()) {
+                throw new IOException("this system has no /proc");
+            }
+            present = made();
+        } catch (IOException e) {
+            throw new FailedException(
+                    ExitStatus.SYSTEM,
+                    "The agent has no guard here, since " + e.getMessage() + ". It needs Linux, sh, grep and sleep.");
+        }
+        kind.remark().ifPresent(narrator::say);
+    }
+
+    private SharedGuard made() throws IOException, InterruptedException {
+        Guard guard = ShellGuard.start(environment);
+        try {
+            return new SharedGuard(guard, new NestedEnclosures(kind, scan), margin);
+        } catch (IOException e) {
+            guard.strike();
+            throw e;
+        }
+    }
+
+    private synchronized Guard share() throws IOException, InterruptedException {
+        Guard share = present == null ? null : present.share();
+        if (share == null) {
+            present = made();
+            share = present.share();
+        }
+        if (share == null) {
+            throw new IOException("its guard has ended at once");
+        }
+        return share;
+    }
+
+    /** {@code news} receives a message for the user when the guard is killed or has killed the command. */
+    public GuardedCommand command(GuardedCommand.Task task, boolean killsOnLoss, Consumer<String> news) {
+        GuardSupply supply = new GuardSupply() {
+            @Override
+            public Guard next() throws IOException, InterruptedException {
+                return share();
+            }
+
+            @Override
+            public Enclosures enclosures() {
+                return kind;
+            }
+        };
+        return new GuardedCommand(task, killsOnLoss ? OnLoss.KILL : OnLoss.TERM, supply, news);
+    }
+
+    /** Ends the guard if all commands have ended. Otherwise it kills them when this process ends. */
+    public synchronized void close() {
+        if (present != null) {
+            present.close();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.highlander.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.cli.Wrapper;
+import dev.highlander.embedded.PostgresServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Agents in processes of their own, with one job file. Their keys are in lock files, unless a test names a database. */
+public abstract class Agents {
+    @TempDir
+    protected Path directory;
+
+    private final List<Wrapper> started = new CopyOnWriteArrayList<>();
+    private final Map<String, String> variables = new HashMap<>();
+
+    @BeforeEach
+    final void useLockFiles() throws IOException {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.createDirectory(
+                directory.resolve("locks"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        variables.put("HIGHLANDER_LOCAL", "true");
+        variables.put("HIGHLANDER_DIRECTORY", directory.resolve("locks").toString());
+    }
+
+    protected final void usePostgres(String lease) {
+        PostgresServer server = PostgresServer.shared(18);
+        variables.clear();
+        variables.put("DATABASE_URL", server.libpqUrl(server.newDatabase()));
+        variables.put("HIGHLANDER_LEASE", lease);
+    }
+
+    @AfterEach
+    final void killAll() {
+        started.forEach(Wrapper::close);
+    }
+
+    /** Writes the job file. {@code jobs} are the entries below {@code jobs:}, in which DIR stands for the test's folder. */
+    protected final void write(String jobs) throws IOException {
+        String defaults = "defaults: {user: " + System.getProperty("user.name") + "}\njobs:\n";
+        Files.writeString(
+                directory.resolve("jobs.yaml"),
+                defaults + jobs.replace("DIR", directory.toString()).indent(2));
+        Files.setPosixFilePermissions(directory.resolve("jobs.yaml"), PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    protected final Wrapper agent(String node, String... options) throws IOException {
+        List<String> words =
+                new ArrayList<>(List.of("agent", directory.resolve("jobs.yaml").toString()));
+        words.addAll(List.of("--node", node, "--output-directory", outputOf(node)));
+        words.addAll(List.of(options));
+        return highlander(words.toArray(String[]::new));
+    }
+
+    protected final String outputOf(String node) {
+        return directory.resolve("output-" + node).toString();
+    }
+
+    protected final Wrapper highlander(String... words) throws IOException {
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.put("SECRET", "of the agent");
+        Wrapper wrapper = Wrapper.start(environment, words);
+        started.add(wrapper);
+        return wrapper;
+    }
+
+    /** Runs a command to its end, and returns its output. */
+    protected final String ask(String... words) throws IOException, InterruptedException {
+        Wrapper command = highlander(words);
+        assertThat(command.await()).as("%s", command).isZero();
+        return String.join("\n", command.out());
+    }
+
+    /** The process whose id ends a line. */
+    protected static ProcessHandle processOf(String line) {
+        return ProcessHandle.of(Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+                .orElseThrow();
+    }
+
+    protected static String get(Wrapper agent, String path) throws IOException, InterruptedException {
+        String line = agent.awaitErr("answering at ");
+        try (InputStream page = URI.create(line.substring(line.indexOf("http://")) + path)
+                .toURL()
+                .openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.highlander.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.cli.Wrapper;
+import dev.highlander.cli.guard.Machine;
+import dev.highlander.cli.guard.Tree;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Execution(ExecutionMode.CONCURRENT)
+class DaemonsTest extends Agents {
+    @Test
+    void a_daemon_has_its_own_surroundings_and_keeps_highlander_run_waiting() throws Exception {
+        Files.writeString(directory.resolve("relay.env"), "FROM_FILE='a b'\n");
+        write("""
+                relay:
+                  shell: echo "$HIGHLANDER_KEY|$GIVEN|$FROM_FILE|$SECRET$HIGHLANDER_LOCAL|$PWD"; echo oops >&2; cat; exec sleep 600
+                  environment: {GIVEN: no}
+                  environment-file: DIR/relay.env
+                  working-directory: DIR
+                """);
+        Wrapper agent = agent("a");
+        agent.awaitOut("relay: oops");
+        assertThat(agent.out()).containsExactly("relay: relay|no|a b||" + directory, "relay: oops");
+        Wrapper run = highlander("run", "--key", "relay", "--", "echo", "next");
+        run.awaitErr("standing by: a holds the key");
+
+        agent.signal("TERM");
+
+        assertThat(agent.await()).isZero();
+        assertThat(run.await()).isZero();
+        assertThat(run.out()).containsExactly("next");
+    }
+
+    @Test
+    void a_reload_changes_what_has_changed_and_a_broken_file_changes_nothing() throws Exception {
+        String stays = "stays: {shell: 'echo $$; exec sleep 600'}\n";
+        write(stays + "changes: {shell: 'echo old $$; exec sleep 600'}\ngoes: {shell: 'echo $$; exec sleep 600'}\n");
+        Wrapper agent = agent("a", "--http", "0");
+        ProcessHandle staying = processOf(agent.awaitOut("stays: "));
+        ProcessHandle old = processOf(agent.awaitOut("changes: old"));
+        ProcessHandle going = processOf(agent.awaitOut("goes: "));
+
+        write(stays + "changes: {shel: sleep 600}\n");
+        agent.signal("HUP");
+        agent.awaitErr("the job file is refused");
+        assertThat(agent.err()).anyMatch(line -> line.contains("jobs.yaml:4") && line.contains("shell"));
+        assertThat(get(agent, "/health")).contains("\"healthy\":true", "the job file was refused");
+        assertThat(List.of(staying, old, going)).allMatch(Tree::lives);
+
+        write(stays + "changes: {shell: 'echo new $$; exec sleep 600'}\nabsent: {command: [no-such-program]}\n");
+        agent.signal("HUP");
+        agent.awaitOut("changes: new");
+        going.onExit().get(2, TimeUnit.MINUTES);
+
+        assertThat(Tree.lives(old)).isFalse();
+        assertThat(Tree.lives(staying)).isTrue();
+        assertThat(agent.awaitErr("absent: can't run on this machine")).contains("no-such-program is not found");
+        assertThat(get(agent, "/metrics"))
+                .contains("highlander_agent_file_errors 0.0", "highlander_agent_unfit_jobs 1.0");
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_job_that_floods_or_kills_its_group_harms_no_other() throws Exception {
+        write("""
+                flood: {command: ['yes']}
+                killer: {shell: 'kill 0', backoff: 100ms}
+                quiet: {shell: 'echo up $$; until [ -e DIR/go ]; do sleep 0.1; done; echo heard; exec sleep 600'}
+                """);
+        Wrapper agent = agent("a");
+        ProcessHandle quiet = processOf(agent.awaitOut("quiet: up"));
+        agent.awaitErr("lines of output are left out of the log");
+        agent.awaitErr("killer: /bin/sh ended with status 143");
+
+        Files.createFile(directory.resolve("go"));
+
+        agent.awaitOut("quiet: heard");
+        assertThat(Tree.lives(quiet)).isTrue();
+        assertThat(ask("logs", "flood", "--output-directory", outputOf("a")).length())
+                .isBetween(65_000, 65_536);
+    }
+
+    @Test
+    @Tag("thorough")
+    void the_command_and_its_scripts_run_as_the_user_of_the_job() throws Exception {
+        Machine.assumeRoot();
+        Path own = Machine.ownOfNobody(directory);
+        write("""
+                web:
+                  user: nobody
+                  shell: echo "$(id -un) $USER"; exec sleep 600
+                  working-directory: DIR/own
+                  ready-when: 'command:id -un >ready'
+                  on-change: 'echo "$HIGHLANDER_CHANGE $(id -un) $SECRET" >>changes'
+                """);
+        Wrapper agent = agent("a");
+        agent.awaitErr("web: running");
+        agent.signal("TERM");
+
+        assertThat(agent.await()).isZero();
+        assertThat(agent.out()).containsExactly("web: nobody nobody");
+        assertThat(own.resolve("ready")).hasContent("nobody");
+        assertThat(Files.readAllLines(own.resolve("changes")))
+                .containsExactly("waiting nobody ", "started nobody ", "ended nobody ");
+    }
+
+    @Test
+    @Tag("thorough")
+    void the_check_names_what_this_machine_lacks() throws Exception {
+        write("""
+                good: {shell: 'true', schedule: '@daily'}
+                homeless: {shell: 'true', working-directory: DIR/none}
+                stranger: {shell: 'true', user: no-such-user}
+                """);
+
+        Wrapper check =
+                highlander("agent", "--check", directory.resolve("jobs.yaml").toString());
+
+        assertThat(check.await()).isEqualTo(64);
+        assertThat(check.out()).anyMatch(line -> line.contains("good"));
+        assertThat(check.err()).hasSize(2);
+        assertThat(check.err().get(0)).contains("jobs.yaml:4: homeless", "none does not exist");
+        assertThat(check.err().get(1)).contains("jobs.yaml:5: stranger", "no-such-user does not exist");
+    }
+}

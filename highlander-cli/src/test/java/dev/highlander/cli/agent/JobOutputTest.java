@@ -1,0 +1,76 @@
+package dev.highlander.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.cli.log.LogFormat;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+class JobOutputTest {
+    private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+    private final OutputLog log = new OutputLog(new PrintStream(written, true, StandardCharsets.UTF_8), LogFormat.TEXT);
+    private final List<String> news = new ArrayList<>();
+    private Supplier<byte[]> end = () -> new byte[0];
+    private long now = -5;
+    private final JobOutput output = new JobOutput("job", log, news::add, kept -> end = kept, () -> now);
+
+    private void write(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        output.write(bytes, 0, bytes.length);
+    }
+
+    private List<String> logged() {
+        output.close();
+        log.flushed().join();
+        return written.toString(StandardCharsets.UTF_8).lines().toList();
+    }
+
+    @Test
+    void lines_are_joined_across_writes_and_give_no_orders_to_a_terminal() {
+        write("one\r\ntw");
+        write("o\tcolumns\n\033[2Jno end");
+
+        assertThat(logged()).containsExactly("job: one", "job: two\tcolumns", "job: \\x1b[2Jno end");
+    }
+
+    @Test
+    void a_long_line_is_cut_between_characters() {
+        String line = "\u20ac".repeat(10_000);
+        write(line);
+
+        assertThat(logged()).hasSize(4);
+        assertThat(String.join("", logged()).replace("job: ", "")).isEqualTo(line);
+    }
+
+    @Test
+    void a_flood_is_counted_and_the_allowance_returns() {
+        write("x\n".repeat(JobOutput.LINES_AT_ONCE + 500));
+        now += TimeUnit.SECONDS.toNanos(1);
+        write("y\n".repeat(JobOutput.LINES_PER_SECOND + 7));
+
+        assertThat(logged()).hasSize(JobOutput.LINES_AT_ONCE + JobOutput.LINES_PER_SECOND);
+        assertThat(log.dropped()).isEqualTo(507);
+        assertThat(news).hasSize(2).first().asString().startsWith("500 lines");
+    }
+
+    @Test
+    void exactly_the_end_is_kept_whatever_the_sizes_of_the_writes() {
+        Random random = new Random(1);
+        StringBuilder all = new StringBuilder();
+        for (int i = 0; i < 200; i++) {
+            String next = (i + " ").repeat(random.nextInt(i % 50 == 49 ? 40_000 : 1_000));
+            write(next);
+            all.append(next);
+
+            assertThat(new String(end.get(), StandardCharsets.UTF_8))
+                    .isEqualTo(all.substring(Math.max(0, all.length() - JobOutput.KEPT_BYTES)));
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.highlander.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.highlander.cli.Wrapper;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Execution(ExecutionMode.CONCURRENT)
+class ScheduledCommandsTest extends Agents {
+    /** A schedule that no test meets, so that all runs are by hand. */
+    private static final String SELDOM = "schedule: '0 0 29 2 *'";
+
+    private final BlockingQueue<String> pings = new LinkedBlockingQueue<>();
+
+    private HttpServer monitor() throws IOException {
+        HttpServer monitor = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        monitor.createContext("/", call -> {
+            pings.add(call.getRequestURI().toString());
+            call.sendResponseHeaders(200, -1);
+            call.close();
+        });
+        monitor.start();
+        return monitor;
+    }
+
+    private void startByHand(String key) {
+        await().atMost(2, TimeUnit.MINUTES).until(() -> highlander("start", key).await() == 0);
+    }
+
+    private void awaitHistory(String key, String... words) {
+        await().atMost(2, TimeUnit.MINUTES)
+                .untilAsserted(() -> assertThat(ask("history", "--key", key)).contains(words));
+    }
+
+    @Test
+    void a_failed_run_has_its_status_its_output_and_its_pings() throws Exception {
+        HttpServer monitor = monitor();
+        try {
+            write("backup: {shell: 'echo disk full >&2; exit 3', " + SELDOM + ", ping: 'http://127.0.0.1:"
+                    + monitor.getAddress().getPort() + "/id?x=1'}");
+            Wrapper agent = agent("a");
+            agent.awaitErr("the job file has 1 job");
+
+            startByHand("backup");
+
+            assertThat(pings.poll(2, TimeUnit.MINUTES)).isEqualTo("/id/start?x=1");
+            assertThat(pings.poll(2, TimeUnit.MINUTES)).isEqualTo("/id/fail?x=1");
+            awaitHistory("backup", "failed", "exit status 3");
+            assertThat(ask("logs", "backup", "--output-directory", outputOf("a")))
+                    .isEqualTo("disk full");
+            Wrapper elsewhere = highlander("logs", "backup", "--output-directory", outputOf("b"));
+            assertThat(elsewhere.await()).isOne();
+            assertThat(elsewhere.err().toString()).contains("has last started on a");
+        } finally {
+            monitor.stop(0);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_run_that_ignores_its_time_limit_is_killed() throws Exception {
+        write("hangs: {shell: 'trap \"\" TERM; echo $$; sleep 600', time-limit: 3s, grace: 200ms, " + SELDOM + "}");
+        Wrapper agent = agent("a");
+        startByHand("hangs");
+
+        agent.awaitErr("hangs: the run was stopped");
+
+        assertThat(agent.awaitErr("did not end within its grace")).contains("hangs: ");
+        awaitHistory("hangs", "timed_out");
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_drain_and_a_reload_let_a_run_finish_and_the_end_of_the_agent_does_not() throws Exception {
+        String job =
+                "slow: {shell: 'echo %s; until [ -e DIR/%1$s ]; do sleep 0.1; done', grace: 100ms, " + SELDOM + "}";
+        write(job.formatted("first"));
+        Wrapper agent = agent("a");
+        startByHand("slow");
+        agent.awaitOut("slow: first");
+
+        write(job.formatted("second"));
+        agent.signal("HUP");
+        agent.awaitErr("1 new or changed, 0 removed");
+        highlander("drain", "a");
+        agent.awaitErr("drain");
+        Files.createFile(directory.resolve("first"));
+        agent.awaitErr("slow: the run has succeeded");
+
+        ask("undrain", "a");
+        startByHand("slow");
+        agent.awaitOut("slow: second");
+        agent.signal("TERM");
+        assertThat(agent.await()).isZero();
+        awaitHistory("slow", "succeeded", "lost", "its agent was stopped");
+    }
+
+    /** Waits for a full minute. */
+    @Test
+    @Tag("thorough")
+    void a_tick_is_retried_on_another_machine_and_its_success_ends_a_cron_line() throws Exception {
+        usePostgres("8s");
+        write("""
+                report:
+                  shell: echo "try $HIGHLANDER_ATTEMPT of $HIGHLANDER_TICK"; [ $HIGHLANDER_ATTEMPT = 2 ]
+                  schedule: '* * * * *'
+                  retries: 1
+                  retry-pause: 100ms
+                """);
+        List<Wrapper> agents = List.of(agent("a"), agent("b"));
+        await().atMost(3, TimeUnit.MINUTES)
+                .until(() ->
+                        agents.stream().anyMatch(one -> one.out().toString().contains("try 2")));
+        boolean isOnFirst = agents.get(0).out().toString().contains("try 2");
+        String retry = agents.get(isOnFirst ? 0 : 1).awaitOut("try 2");
+        assertThat(agents.get(isOnFirst ? 1 : 0).out()).contains(retry.replace("try 2", "try 1"));
+
+        Wrapper cron = highlander("run", "--key", "report", "--once-per", "1h", "--", "echo", "again");
+
+        assertThat(cron.await()).isZero();
+        assertThat(cron.out()).isEmpty();
+        assertThat(cron.err().toString()).contains("echo does not run, since a run that began");
+    }
+}
