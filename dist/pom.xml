@@ -257,6 +257,17 @@
                 </data>
                 <data>
                   <type>file</type>
+                  <src>${project.basedir}/src/main/examples/highlander-agent.service</src>
+                  <dst>/lib/systemd/system/highlander-agent.service</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/main/examples/jobs.yaml</src>
+                  <dst>/etc/highlander/jobs.yaml</dst>
+                  <conffile>true</conffile>
+                </data>
+                <data>
+                  <type>file</type>
                   <src>${project.basedir}/src/main/examples/config</src>
                   <dst>/etc/highlander/config</dst>
                   <conffile>true</conffile>

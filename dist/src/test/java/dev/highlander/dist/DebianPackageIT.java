@@ -38,7 +38,9 @@ class DebianPackageIT {
                     "usr/share/doc/highlander/changelog.gz",
                     "usr/share/doc/highlander/CHANGELOG.md.gz",
                     "lib/systemd/system/highlander@.service",
+                    "lib/systemd/system/highlander-agent.service",
                     "etc/highlander/config",
+                    "etc/highlander/jobs.yaml",
                     "usr/share/doc/highlander/examples/highlander@.service")) {
                 assertThat(root.resolve(file)).isNotEmptyFile();
             }
