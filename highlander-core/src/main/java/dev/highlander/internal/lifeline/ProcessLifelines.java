@@ -12,7 +12,7 @@ public final class ProcessLifelines {
 
     private ProcessLifelines() {}
 
-    /** @throws IllegalArgumentException on Windows */
+    /** Throws {@link IllegalArgumentException} on Windows. */
     public static void refuseWindows() {
         if (System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows")) {
             throw new IllegalArgumentException(
@@ -21,7 +21,11 @@ public final class ProcessLifelines {
         }
     }
 
-    /** @throws IllegalStateException with the remedy, if this process can't listen at that address */
+    /**
+     * Returns the listener at that address, and opens it if necessary.
+     *
+     * @throws IllegalStateException with the remedy, if this process can't listen there
+     */
     public static synchronized Lifeline at(ListenAddress address) {
         refuseWindows();
         Lifeline open = OPEN.get(address);
