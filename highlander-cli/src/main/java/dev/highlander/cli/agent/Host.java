@@ -20,7 +20,7 @@ public final class Host {
     /** The only variables that a job inherits. All others may be credentials of the agent. */
     private static final List<String> INHERITED = List.of("LANG", "TZ");
     /** This runs as the job's user, and finds the program by the job's PATH. */
-    private static final String ENTER = "cd -- \"$0\" && exec \"$@\"";
+    private static final String ENTER = "cd -- \"$0\" && unset OLDPWD && exec \"$@\"";
 
     private final Account own;
     private final Map<String, String> environment;

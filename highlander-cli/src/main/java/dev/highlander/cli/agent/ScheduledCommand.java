@@ -83,6 +83,7 @@ final class ScheduledCommand implements JobTask {
     private void once(Run run) throws Exception {
         CompletableFuture<Void> woken = new CompletableFuture<>();
         wake = woken;
+        command.whenUnguarded(() -> woken.complete(null));
         long beganNanos = System.nanoTime();
         Child child = start(run);
         CompletableFuture<Exit> ended = child.ended().toCompletableFuture();
@@ -106,7 +107,7 @@ final class ScheduledCommand implements JobTask {
             narrator.mention("the run has succeeded" + after);
         } else if (exit.kind() == Kind.STOPPED) {
             narrator.say("the run was stopped" + after);
-            throw new CutShortException(agentEnds ? "its agent was stopped" : "its guard has ended it");
+            throw new CutShortException(agentEnds ? "its agent was stopped" : "its guard was killed, or has killed it");
         } else {
             narrator.say("the run has failed with status " + status + after);
             throw new CommandFailedException(launch.program(), status);

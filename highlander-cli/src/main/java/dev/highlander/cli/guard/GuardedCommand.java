@@ -41,6 +41,7 @@ public final class GuardedCommand implements TermStart {
     private final Consumer<String> news;
     private final Object launch = new Object();
     private @Nullable GuardedChild latest;
+    private volatile Runnable whenUnguarded = () -> {};
 
     /**
      * The command to run, and its settings.
@@ -72,6 +73,11 @@ public final class GuardedCommand implements TermStart {
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("every JDK has it", e);
         }
+    }
+
+    /** Runs {@code stop} when the guard has failed. The singleton then steps down, but that lets a scheduled run go on. */
+    public void whenUnguarded(Runnable stop) {
+        whenUnguarded = stop;
     }
 
     /** The running command, if any. Waits for a start that is under way. */
@@ -135,6 +141,7 @@ public final class GuardedCommand implements TermStart {
                         : "the guard of " + program + " was killed; stopping " + program + " until it has another");
         if (!stopping) {
             Highlander.find(task.key).ifPresent(run -> run.stepDown(Duration.ZERO));
+            whenUnguarded.run();
         }
     }
 

@@ -108,6 +108,21 @@ class ScheduledCommandsTest extends Agents {
         awaitHistory("slow", "succeeded", "lost", "its agent was stopped");
     }
 
+    /** The run went on, and the timer of the dead guard killed it later without a word. */
+    @Test
+    @Tag("thorough")
+    void a_run_whose_guard_is_killed_is_stopped_and_recorded_as_lost() throws Exception {
+        write("long: {shell: 'echo up; exec sleep 600', " + SELDOM + "}");
+        Wrapper agent = agent("a");
+        startByHand("long");
+        agent.awaitOut("long: up");
+
+        agent.guard().destroyForcibly();
+
+        agent.awaitErr("long: the run was stopped");
+        awaitHistory("long", "lost", "its guard was killed");
+    }
+
     /** Waits for a full minute. */
     @Test
     @Tag("thorough")
