@@ -16,30 +16,45 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 
-/**
- * The same faults on each rival: three JVMs, one server, the same job, the same judge, and the same time after which a
- * silent holder is given up.
- */
+/** The same faults on each rival: three JVMs, one server, the same job and the same judge. */
 final class Comparison {
-    /** After this time without a sign of life each of them gives a holder up. */
-    static final Lease LEASE = Lease.of(Duration.ofSeconds(2));
+    /** After this time without a sign of life each of them gives a holder up, unless it has its defaults. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** For how long whoever was frozen or cut off is watched after it is back: twice the lease. */
+    /** For how long whoever was frozen or cut off is watched after it is back. */
     static final long LOOK = 4_000_000_000L;
 
     /** Before each fault: a JVM that has just begun takes over more slowly, and some rivals' nodes begin more often. */
     private static final long CALM = 2_000_000_000L;
 
-    static final List<Fault> FAULTS =
-            List.of(Fault.SIGTERM, Fault.SIGKILL, Fault.FREEZE_NODE, Fault.SILENCE, Fault.RESTART_IMMEDIATE);
+    /** The longest tick of ZooKeeper, which is that of its sample configuration. A session lasts 2 to 20 ticks. */
+    private static final Duration TICK = Duration.ofSeconds(2);
 
-    private Comparison() {}
+    private final List<Fault> kinds;
+    private final Function<Rival, Duration> timeout;
+
+    Comparison(List<Fault> kinds, Function<Rival, Duration> timeout) {
+        this.kinds = kinds;
+        this.timeout = timeout;
+    }
+
+    static Comparison atEqualTimeouts() {
+        return new Comparison(
+                List.of(Fault.SIGTERM, Fault.SIGKILL, Fault.FREEZE_NODE, Fault.SILENCE, Fault.RESTART_IMMEDIATE),
+                rival -> TIMEOUT);
+    }
+
+    /** Only the faults whose cost depends on the timeout. */
+    static Comparison atDefaults() {
+        return new Comparison(List.of(Fault.SIGKILL, Fault.FREEZE_NODE, Fault.SILENCE), Rival::defaultTimeout);
+    }
 
     /** Each fault {@code rounds} times on each rival, in an order that {@code seed} shuffles. */
-    static Map<Rival, Verdict> run(List<Rival> rivals, List<Fault> kinds, int rounds, long seed, Path logs)
+    Map<Rival, Verdict> run(List<Rival> rivals, int rounds, long seed, Path logs)
             throws InterruptedException {
         Map<Rival, Verdict> verdicts = new EnumMap<>(Rival.class);
         for (Rival rival : rivals) {
@@ -53,12 +68,12 @@ final class Comparison {
         return verdicts;
     }
 
-    private static Verdict run(Rival rival, List<Fault> faults, long seed, Site site, Path logs)
+    private Verdict run(Rival rival, List<Fault> faults, long seed, Site site, Path logs)
             throws InterruptedException {
         if (rival != Rival.CURATOR) {
             return compete(rival, faults, seed, site, logs);
         }
-        try (TestingServer zooKeeper = zooKeeper()) {
+        try (TestingServer zooKeeper = zooKeeper(timeout.apply(rival))) {
             Files.createDirectories(logs);
             Files.writeString(logs.resolve(CuratorNode.ADDRESS), zooKeeper.getConnectString());
             return compete(rival, faults, seed, site, logs);
@@ -67,18 +82,19 @@ final class Comparison {
         }
     }
 
-    /** In this process, so one that no fault strikes; its ticks are short enough for sessions as short as the leases. */
-    private static TestingServer zooKeeper() {
+    /** In this process, so one that no fault strikes; its ticks are short enough for the session. */
+    private static TestingServer zooKeeper(Duration session) {
+        int tick = (int) Math.min(TICK.toMillis(), session.toMillis() / 4);
         try {
-            return new TestingServer(new InstanceSpec(null, -1, -1, -1, true, -1, 500, -1), true);
+            return new TestingServer(new InstanceSpec(null, -1, -1, -1, true, -1, tick, -1), true);
         } catch (Exception e) {
             throw new DrillException("ZooKeeper was not started.", e);
         }
     }
 
-    private static Verdict compete(Rival rival, List<Fault> faults, long seed, Site site, Path logs)
+    private Verdict compete(Rival rival, List<Fault> faults, long seed, Site site, Path logs)
             throws InterruptedException {
-        Cluster.Setup setup = new Cluster.Setup(rival.node, rival.mode(), LEASE, logs);
+        Cluster.Setup setup = new Cluster.Setup(rival.node, rival.mode(), Lease.of(timeout.apply(rival)), logs);
         try (Cluster cluster = Cluster.start(site, setup, Listener.none())) {
             Drill drill = rival.mayWorkOn() ? Drill.onNaive(cluster, seed).watchingFor(LOOK) : Drill.on(cluster, seed);
             drill.afterCalmOf(CALM).run(faults);

@@ -1,6 +1,5 @@
 package dev.highlander.bench;
 
-import dev.highlander.drills.DrillNode;
 import dev.highlander.drills.FirstHandover;
 import dev.highlander.drills.FirstHandover.End;
 import dev.highlander.drills.FirstHandover.Way;
@@ -19,13 +18,28 @@ import java.util.function.Predicate;
 /** Compares the first handover of Highlander's lock services with that of a lock that is written by hand. */
 final class First {
     private static final Program BY_HAND = new Program.OfClass(NaiveNode.class, Mode.TASK, 96, false);
-    private static final Program ON_POSTGRES = new Program.OfClass(DrillNode.class, Mode.TASK, 96, true);
-    private static final Program LISTENING = new Program.OfClass(DrillNode.class, Mode.LISTENING_TASK, 96, true);
+    private static final Program LISTENING = new Program.OfClass(UrlNode.class, Mode.LISTENING_TASK, 96, true);
     private static final Program BY_URL = new Program.OfClass(UrlNode.class, Mode.TASK, 96, true);
     private static final Program IN_CLUSTER = new Program.OfClass(ClusterNode.class, Mode.TASK, 96, true);
 
     /** The launcher of a checkout tells where it is. */
     private static final String LAUNCHER = System.getProperty("highlander.launcher", "highlander");
+
+    private static final List<Elsewhere> ELSEWHERE = List.of(
+            new Elsewhere("tables", Server.TABLES, true, End.STOP),
+            new Elsewhere("tables", Server.TABLES, true, End.KILL),
+            new Elsewhere("Kubernetes", Server.KUBERNETES, false, End.STOP),
+            new Elsewhere("Kubernetes", Server.KUBERNETES, true, End.KILL),
+            new Elsewhere("Redis", Server.REDIS, false, End.STOP),
+            new Elsewhere("Redis", Server.REDIS, true, End.KILL));
+
+    /** A way that needs a server of its own. */
+    private record Elsewhere(String name, Server server, boolean listens, End end) {
+        String title() {
+            return "**Highlander** on " + name + (listens ? " with `listen`" : "")
+                    + (end == End.STOP ? ", clean stop" : ", process killed");
+        }
+    }
 
     private First() {}
 
@@ -33,12 +47,12 @@ final class First {
         Program command = new Program.OfCommand(LAUNCHER);
         return List.of(
                 new Way("plain `pg_advisory_lock`, clean stop", BY_HAND, End.STOP, true, true),
-                new Way("**Highlander** on Postgres, clean stop", ON_POSTGRES, End.STOP, false, true),
+                new Way("**Highlander** on Postgres, clean stop", BY_URL, End.STOP, false, true),
                 new Way("**Highlander** on a peer cluster, clean stop", IN_CLUSTER, End.STOP, false, false),
                 new Way("`highlander run` on Postgres, clean stop", command, End.STOP, false, true),
                 new Way("plain `pg_advisory_lock`, process killed", BY_HAND, End.KILL, true, true),
                 new Way(
-                        "**Highlander** on Postgres with certificates of death, process killed",
+                        "**Highlander** on Postgres with `listen`, process killed",
                         LISTENING,
                         End.KILL,
                         false,
@@ -68,12 +82,12 @@ final class First {
         Path logs = Files.createTempDirectory("highlander-bench-");
         List<Site> sites = new ArrayList<>();
         try {
-            for (Rival store : List.of(Rival.ON_KUBERNETES, Rival.ON_REDIS)) {
-                String title = store.title + ", clean stop";
-                if (isWanted.test(title) && store.server.canMeasure(title)) {
-                    Site site = store.server.start();
+            for (Elsewhere way : ELSEWHERE) {
+                if (isWanted.test(way.title()) && way.server.canMeasure(way.title())) {
+                    Site site = way.server.start();
                     sites.add(site);
-                    wanted.add(new Way(title, BY_URL, End.STOP, false, false, site.url(site.ports())));
+                    wanted.add(new Way(
+                            way.title(), way.listens ? LISTENING : BY_URL, way.end, false, false, site.url(site.ports())));
                 }
             }
             System.out.print(FirstHandover.run(wanted, times, logs));

@@ -13,27 +13,30 @@ import java.util.Map;
 public final class Main {
     private static final String HELP = """
             usage: highlander bench [--rounds N [WORD...]]
+                   highlander bench defaults [N [WORD...]]
                    highlander bench ticks [N [FAULT...]]
                    highlander bench first [N [WORD...]]
                    highlander bench keys [N...]
                    highlander bench decisions [options of JMH]
 
             Without a word it causes the same faults for several ways to run one job on three nodes. On Postgres:
-            Highlander, a plain pg_advisory_lock, Spring Integration's leader election and ShedLock. On Kubernetes:
+            Highlander's locks and tables, a plain pg_advisory_lock, Spring Integration and ShedLock. On Kubernetes:
             Highlander and fabric8's elector. On Redis: Highlander and Spring Integration. Also Curator on a ZooKeeper,
             and Pekko's cluster singleton. Each is told to give up a holder that has been silent for 2 s.
-            Up to five faults, each N times, 3 unless given; a round takes some seven minutes. Then it prints what the
+            Up to five faults, each N times, 3 unless given; a round takes some eight minutes. Then it prints what the
             judge found in the logs of all processes: medians of times, and the longest time for which two worked at
             once ("for good": until one was killed, after 4 s). With words, only the rows whose title contains one of
             them. Kubernetes needs kube-apiserver and etcd on the PATH, and Redis needs valkey-server.
+
+            defaults: the same with each system's default timeout, and three faults. A round takes some 20 minutes.
 
             ticks: counts the ticks of scheduled jobs that ran twice, were lost or came late, with Highlander, ShedLock and
             db-scheduler. Each fault strikes N times, 2 unless given, and takes a minute. The faults are deployment, kill,
             freeze, cut and skew, which needs the program faketime. Name some of them to leave out the others.
 
-            first: how long the first handover in the life of two JVMs takes, on Postgres, Kubernetes, Redis and a
-            peer cluster, with highlander run, and with a plain pg_advisory_lock. N times, 30 unless given, which takes
-            20 minutes. With words, only the rows whose title contains one of them.
+            first: how long the first handover in the life of two JVMs takes, on each lock service, with
+            highlander run, and with a plain pg_advisory_lock. N times, 10 unless given, which takes
+            15 minutes. With words, only the rows whose title contains one of them.
 
             keys: what 1, 10, 100, 1000 and 10000 keys (or those numbers of them) cost three nodes, and how long it takes
             until all of them run elsewhere. Some eight minutes. More than 20000 need Java 21.
@@ -51,28 +54,32 @@ public final class Main {
         } else if (what.equals("keys") && Arrays.stream(rest).allMatch(number -> number.matches("[1-9]\\d{0,5}"))) {
             ManyKeys.main(rest);
         } else if (what.equals("first") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
-            First.run(
-                    rest.length == 0 ? 30 : Integer.parseInt(rest[0]),
-                    List.of(rest).subList(Math.min(1, rest.length), rest.length));
+            First.run(times(rest, 10), words(rest));
+        } else if (what.equals("defaults") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
+            compare(Comparison.atDefaults(), times(rest, 3), words(rest));
         } else if (what.equals("ticks")
                 && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,2}"))
                 && Arrays.stream(rest).skip(1).allMatch(TickFault.words()::contains)) {
-            Ticks.run(
-                    rest.length == 0 ? 2 : Integer.parseInt(rest[0]),
-                    List.of(rest).subList(Math.min(1, rest.length), rest.length));
+            Ticks.run(times(rest, 2), words(rest));
         } else if (what.equals("decisions")) {
             org.openjdk.jmh.Main.main(rest);
-        } else if (args.length == 0) {
-            compare(3, List.of());
-        } else if (what.equals("--rounds") && rest.length >= 1 && rest[0].matches("[1-9]\\d{0,3}")) {
-            compare(Integer.parseInt(rest[0]), List.of(rest).subList(1, rest.length));
+        } else if (args.length == 0 || (what.equals("--rounds") && rest.length >= 1 && rest[0].matches("[1-9]\\d{0,3}"))) {
+            compare(Comparison.atEqualTimeouts(), times(rest, 3), words(rest));
         } else {
             System.err.print("Can't be understood: " + String.join(" ", args) + "\n\n" + HELP);
             System.exit(64);
         }
     }
 
-    private static void compare(int rounds, List<String> words) throws IOException, InterruptedException {
+    private static int times(String[] rest, int byDefault) {
+        return rest.length == 0 ? byDefault : Integer.parseInt(rest[0]);
+    }
+
+    private static List<String> words(String[] rest) {
+        return List.of(rest).subList(Math.min(1, rest.length), rest.length);
+    }
+
+    private static void compare(Comparison comparison, int rounds, List<String> words) throws IOException, InterruptedException {
         List<Rival> rivals = Rival.named(words);
         if (rivals.isEmpty()) {
             System.err.println("No row to measure has one of " + words + " in its title. Try Highlander or Redis.");
@@ -80,7 +87,7 @@ public final class Main {
         }
         Path logs = Files.createTempDirectory("highlander-bench-");
         long seed = System.nanoTime() & 0xffff;
-        Map<Rival, Verdict> verdicts = Comparison.run(rivals, Comparison.FAULTS, rounds, seed, logs);
+        Map<Rival, Verdict> verdicts = comparison.run(rivals, rounds, seed, logs);
         Path plot = Files.writeString(logs.resolve("takeover.svg"), Plot.of(verdicts));
         System.out.println(
                 "\n" + rounds + " of each fault, seed " + seed + "; logs in " + logs + ", a picture in " + plot + "\n");

@@ -13,6 +13,7 @@ import java.util.Optional;
 /** A server that keeps the locks of a measurement. */
 enum Server {
     POSTGRES,
+    TABLES,
     KUBERNETES,
     REDIS;
 
@@ -22,6 +23,7 @@ enum Server {
     Site start() {
         return switch (this) {
             case POSTGRES -> Servers.of(PostgresServer.start(18));
+            case TABLES -> Servers.withTables(PostgresServer.start(18));
             case KUBERNETES -> new KubernetesSite(VERBS);
             case REDIS -> new RedisSite();
         };
@@ -30,7 +32,7 @@ enum Server {
     /** Whether its programs are installed. If not, this tells the user that the table will lack {@code row}. */
     boolean canMeasure(String row) {
         Optional<String> missing = switch (this) {
-            case POSTGRES -> Optional.empty();
+            case POSTGRES, TABLES -> Optional.empty();
             case KUBERNETES -> KubernetesServer.missing();
             case REDIS -> RedisServer.isInstalled() ? Optional.empty() : Optional.of(RedisServer.missing());
         };

@@ -40,16 +40,23 @@ final class Table {
     }
 
     private static String cell(Verdict verdict, Fault fault, Function<Takeover, OptionalLong> which) {
-        OptionalLong median = median(verdict, fault, which);
-        return median.isPresent() ? time(median.getAsLong()) : "–";
+        Figures figures = figures(verdict, fault, which);
+        if (figures.count() == 0) {
+            return "–";
+        }
+        return figures.isScattered() ? time(figures.min()) + " to " + time(figures.max()) : time(figures.median());
     }
 
     static OptionalLong median(Verdict verdict, Fault fault, Function<Takeover, OptionalLong> which) {
+        Figures figures = figures(verdict, fault, which);
+        return figures.count() == 0 ? OptionalLong.empty() : OptionalLong.of(figures.median());
+    }
+
+    private static Figures figures(Verdict verdict, Fault fault, Function<Takeover, OptionalLong> which) {
         List<Takeover> takeovers = verdict.takeovers().stream()
                 .filter(takeover -> takeover.fault() == fault && takeover.hit())
                 .toList();
-        Figures figures = Figures.of(takeovers, which);
-        return figures.count() == 0 ? OptionalLong.empty() : OptionalLong.of(figures.median());
+        return Figures.of(takeovers, which);
     }
 
     /** The longest; what lasted as long as it was watched had no end but ours. */

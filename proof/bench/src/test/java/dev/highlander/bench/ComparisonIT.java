@@ -6,6 +6,7 @@ import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Takeover;
 import dev.highlander.drills.judge.Verdict;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ class ComparisonIT {
     void every_rival_is_killed_and_taken_over() throws InterruptedException {
         List<Rival> rivals = Rival.named(List.of());
 
-        Map<Rival, Verdict> verdicts = Comparison.run(rivals, List.of(Fault.SIGKILL), 1, 1, logs);
+        Map<Rival, Verdict> verdicts = new Comparison(List.of(Fault.SIGKILL), rival -> Duration.ofSeconds(2)).run(rivals, 1, 1, logs);
 
         assertThat(verdicts).hasSize(rivals.size());
         verdicts.forEach((rival, verdict) -> assertThat(verdict.takeovers())

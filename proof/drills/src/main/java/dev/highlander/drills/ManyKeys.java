@@ -67,7 +67,10 @@ public final class ManyKeys implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Measures each number of keys, counting what is idle for that many seconds, prints the table and returns its rows. */
+    /**
+     * Measures each number of keys, prints the table and returns its rows. What is idle is counted for at least that many seconds, and for
+     * about five polls. A standby polls in a burst of one statement for each 1000 keys, and then pauses for as many seconds.
+     */
     static List<Row> run(int[] numbers, int seconds, Path directory) throws InterruptedException {
         List<Row> rows = new ArrayList<>();
         for (int keys : numbers) {
@@ -77,7 +80,7 @@ public final class ManyKeys implements AutoCloseable {
                             .start();
                     ManyKeys measured = new ManyKeys(
                             keys, server, Files.createDirectories(directory.resolve(Integer.toString(keys))))) {
-                rows.add(measured.measure(seconds));
+                rows.add(measured.measure(Math.max(seconds, keys / 200)));
             } catch (IOException e) {
                 throw new DrillException("There is no place for the logs.", e);
             }

@@ -14,17 +14,24 @@ import java.util.stream.Collectors;
 public final class Servers implements Site {
     private final List<PostgresServer> all;
     private final String database;
+    private final String urlPrefix;
     private PostgresServer primary;
 
-    private Servers(List<PostgresServer> all) {
+    private Servers(List<PostgresServer> all, String urlPrefix) {
         this.all = all;
+        this.urlPrefix = urlPrefix;
         this.primary = all.get(0);
         this.database = primary.newDatabase();
     }
 
     /** One alone. */
     public static Servers of(PostgresServer server) {
-        return new Servers(List.of(server));
+        return new Servers(List.of(server), "");
+    }
+
+    /** One alone, whose URL asks for keys in tables. */
+    public static Servers withTables(PostgresServer server) {
+        return new Servers(List.of(server), "tables:");
     }
 
     /** A primary of that major and a standby that streams from it. */
@@ -32,7 +39,7 @@ public final class Servers implements Site {
         PostgresServer primary = PostgresServer.start(major);
         try {
             return new Servers(
-                    List.of(primary, PostgresServer.builder().standbyOf(primary).start()));
+                    List.of(primary, PostgresServer.builder().standbyOf(primary).start()), "");
         } catch (RuntimeException e) {
             primary.close();
             throw e;
@@ -55,7 +62,7 @@ public final class Servers implements Site {
     @Override
     public String url(List<Integer> ports) {
         String hosts = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-        return primary.url(database).replace("127.0.0.1:" + primary.port() + "/", hosts + "/");
+        return urlPrefix + primary.url(database).replace("127.0.0.1:" + primary.port() + "/", hosts + "/");
     }
 
     /** From now on the standby misses what is written. */

@@ -12,11 +12,17 @@ public final class UrlNode {
 
     public static void main(String[] args) throws InterruptedException {
         NodeArguments arguments = NodeArguments.parse(args);
-        String url = arguments.url() + (arguments.mode().listens() ? "&listen=auto" : "");
-        DrillNode.run(arguments, service(url).open(Node.named(arguments.name()), arguments.lease()));
+        LockSettings settings = settings(arguments.url());
+        LockService service = LockServices.of(Context.PLAIN)
+                .find(arguments.mode().listens() ? settings.set("listen", "auto") : settings);
+        DrillNode.run(arguments, service.open(Node.named(arguments.name()), arguments.lease()));
     }
 
     static LockService service(String url) {
-        return LockServices.of(Context.PLAIN).find(LockSettings.of(url).namespace(DrillNode.NAMESPACE));
+        return LockServices.of(Context.PLAIN).find(settings(url));
+    }
+
+    private static LockSettings settings(String url) {
+        return LockSettings.of(url).namespace(DrillNode.NAMESPACE);
     }
 }

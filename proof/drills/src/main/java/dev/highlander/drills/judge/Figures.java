@@ -39,6 +39,16 @@ public final class Figures {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
+    /** Whether the middle half of the durations is spread as widely as the median is long, so that the median says little. */
+    public boolean isScattered() {
+        int quarter = sorted.length / 4;
+        return sorted[sorted.length - 1 - quarter] - sorted[quarter] >= median();
+    }
+
+    public long min() {
+        return sorted[0];
+    }
+
     /** By the nearest rank. */
     long p95() {
         return sorted[(int) Math.ceil(sorted.length * 0.95) - 1];
