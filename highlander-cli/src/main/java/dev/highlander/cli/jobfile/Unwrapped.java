@@ -26,6 +26,7 @@ record Unwrapped(String script, Map<String, String> options, boolean isWhole) {
             "ledger",
             "local",
             "not-replicated",
+            "quiet-heartbeats",
             "quiet",
             "stored-requests-only",
             "verbose");

@@ -73,7 +73,7 @@ final class ExploreImage extends Image {
         rule(SKIP, "ExploreSingleton.nanos", "ExploreSingleton.outside", "ExploreSingleton.claim");
         rule(SKIP, "PostgresProtocol.lease", "Tenures.leaseLock", "TrySchedule.lease", "TrySchedule.random");
         rule(SKIP, "Conversation.lease", "Conversation.time", "Conversation.confirmed");
-        rule(SKIP, "Conversation.texts", "Conversation.say");
+        rule(SKIP, "Conversation.texts", "Conversation.say", "Conversation.settlesAfterFailure");
         rule(
                 SKIP,
                 "Trust.time",
