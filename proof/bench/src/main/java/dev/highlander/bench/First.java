@@ -25,31 +25,33 @@ final class First {
     /** The launcher of a checkout tells where it is. */
     private static final String LAUNCHER = System.getProperty("highlander.launcher", "highlander");
 
+    private static final Program COMMAND = new Program.OfCommand(LAUNCHER, "off");
+    private static final Program LISTENING_COMMAND = new Program.OfCommand(LAUNCHER, "auto");
+
     private static final List<Elsewhere> ELSEWHERE = List.of(
-            new Elsewhere("tables", Server.TABLES, true, End.STOP),
-            new Elsewhere("tables", Server.TABLES, true, End.KILL),
-            new Elsewhere("Kubernetes", Server.KUBERNETES, false, End.STOP),
-            new Elsewhere("Kubernetes", Server.KUBERNETES, true, End.KILL),
-            new Elsewhere("Redis", Server.REDIS, false, End.STOP),
-            new Elsewhere("Redis", Server.REDIS, true, End.KILL));
+            new Elsewhere("**Highlander** on tables with `listen`", LISTENING, End.STOP, Server.TABLES),
+            new Elsewhere("**Highlander** on tables with `listen`", LISTENING, End.KILL, Server.TABLES),
+            new Elsewhere("**Highlander** on Kubernetes", BY_URL, End.STOP, Server.KUBERNETES),
+            new Elsewhere("**Highlander** on Kubernetes with `listen`", LISTENING, End.KILL, Server.KUBERNETES),
+            new Elsewhere("**Highlander** on Redis", BY_URL, End.STOP, Server.REDIS),
+            new Elsewhere("**Highlander** on Redis with `listen`", LISTENING, End.KILL, Server.REDIS),
+            new Elsewhere("`highlander run` on Redis with `listen`", LISTENING_COMMAND, End.KILL, Server.REDIS));
 
     /** A way that needs a server of its own. */
-    private record Elsewhere(String name, Server server, boolean listens, End end) {
+    private record Elsewhere(String name, Program program, End end, Server server) {
         String title() {
-            return "**Highlander** on " + name + (listens ? " with `listen`" : "")
-                    + (end == End.STOP ? ", clean stop" : ", process killed");
+            return name + (end == End.STOP ? ", clean stop" : ", process killed");
         }
     }
 
     private First() {}
 
     private static List<Way> ways() {
-        Program command = new Program.OfCommand(LAUNCHER);
         return List.of(
                 new Way("plain `pg_advisory_lock`, clean stop", BY_HAND, End.STOP, true, true),
                 new Way("**Highlander** on Postgres, clean stop", BY_URL, End.STOP, false, true),
                 new Way("**Highlander** on a peer cluster, clean stop", IN_CLUSTER, End.STOP, false, false),
-                new Way("`highlander run` on Postgres, clean stop", command, End.STOP, false, true),
+                new Way("`highlander run` on Postgres, clean stop", COMMAND, End.STOP, false, true),
                 new Way("plain `pg_advisory_lock`, process killed", BY_HAND, End.KILL, true, true),
                 new Way(
                         "**Highlander** on Postgres with `listen`, process killed",
@@ -57,6 +59,7 @@ final class First {
                         End.KILL,
                         false,
                         true),
+                new Way("`highlander run` on Postgres with `listen`, process killed", LISTENING_COMMAND, End.KILL, false, true),
                 new Way("**Highlander** on a peer cluster, process killed", IN_CLUSTER, End.KILL, false, false));
     }
 
@@ -76,9 +79,6 @@ final class First {
         Predicate<String> isWanted = title -> words.isEmpty() || words.stream().anyMatch(title::contains);
         List<Way> wanted = new ArrayList<>(ways());
         wanted.removeIf(way -> !isWanted.test(way.title()));
-        if (wanted.stream().anyMatch(way -> way.program() instanceof Program.OfCommand)) {
-            prepareCommand();
-        }
         Path logs = Files.createTempDirectory("highlander-bench-");
         List<Site> sites = new ArrayList<>();
         try {
@@ -87,9 +87,12 @@ final class First {
                     Site site = way.server.start();
                     sites.add(site);
                     wanted.add(new Way(
-                            way.title(), way.listens ? LISTENING : BY_URL, way.end, false, false, site.url(site.ports())));
+                            way.title(), way.program, way.end, false, false, site.url(site.ports())));
                 }
             }
+        if (wanted.stream().anyMatch(way -> way.program() instanceof Program.OfCommand)) {
+            prepareCommand();
+        }
             System.out.print(FirstHandover.run(wanted, times, logs));
         } finally {
             sites.forEach(Site::close);

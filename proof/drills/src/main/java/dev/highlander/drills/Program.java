@@ -42,15 +42,16 @@ public sealed interface Program {
     }
 
     /**
-     * {@code highlander run} on Postgres, with a command that starts fast.
+     * {@code highlander run}, with a command that starts fast.
      *
      * @param launcher the program that starts {@code highlander}
+     * @param listen the value of that option
      */
-    record OfCommand(String launcher) implements Program {
+    record OfCommand(String launcher, String listen) implements Program {
         @Override
         public List<String> words(NodeArguments arguments) {
             List<String> words = new ArrayList<>(List.of(launcher, "run", "--key", "job"));
-            words.addAll(List.of("--node", arguments.name(), "--postgres", arguments.url()));
+            words.addAll(List.of("--node", arguments.name(), "--locks", arguments.url(), "--listen", listen));
             words.addAll(List.of("--lease", arguments.lease().length().toMillis() + "ms", "--allow-visible-password"));
             words.addAll(List.of(
                     "--", "perl", "-e", CommandDrill.COMMAND, arguments.log().toString()));
