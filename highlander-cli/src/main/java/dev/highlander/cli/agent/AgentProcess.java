@@ -81,7 +81,9 @@ public final class AgentProcess {
             server.show(page, metrics);
         }
         reload(agent, () -> first);
-        Signals.handle("HUP", signal -> reload(agent, () -> JobFile.read(file, account.isRoot())));
+        if (!Signals.handle("HUP", signal -> reload(agent, () -> JobFile.read(file, account.isRoot())))) {
+            parts.narrator().say("HUP is ignored, so the job file can't be reloaded. Start the agent with setsid instead of nohup.");
+        }
         Signals.handle("TERM", signal -> ends.complete(ExitStatus.OK));
         Signals.handle("INT", signal -> ends.complete(ExitStatus.OK));
         parts.place().tellWait(locks, parts.narrator());

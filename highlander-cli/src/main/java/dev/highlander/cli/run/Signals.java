@@ -15,10 +15,10 @@ public final class Signals {
     private Signals() {}
 
     /**
-     * Calls {@code handler} on a new thread for each signal of that name. Does nothing if the JVM or the system lacks the
+     * Calls {@code handler} on a new thread for each signal of that name. Returns false if the JVM or the system lacks the
      * signal, or if it was ignored at the start, as under {@code nohup}.
      */
-    public static void handle(String name, Consumer<String> handler) {
+    public static boolean handle(String name, Consumer<String> handler) {
         try {
             // By reflection: the compiler warns of this class in a way that can't be switched off.
             Class<?> signal = Class.forName("sun.misc.Signal");
@@ -37,10 +37,12 @@ public final class Signals {
                         }
                         return null;
                     });
-            signal.getMethod("handle", signal, callback)
+            Object earlier = signal.getMethod("handle", signal, callback)
                     .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+            return !callback.getField("SIG_IGN").get(null).equals(earlier);
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.log(Level.DEBUG, "SIG" + name + " can't be caught here.", e);
+            return false;
         }
     }
 

@@ -72,9 +72,15 @@ public abstract class Agents {
     }
 
     protected final Wrapper highlander(String... words) throws IOException {
-        Map<String, String> environment = new HashMap<>(variables);
-        environment.put("SECRET", "of the agent");
-        Wrapper wrapper = Wrapper.start(environment, words);
+        return startBy(List.of("env", "--default-signal=HUP"), words); // the build may run under nohup
+    }
+
+    protected final Wrapper startBy(List<String> program, String... words) throws IOException {
+        ProcessBuilder builder = Wrapper.builder(words);
+        builder.command().addAll(0, program);
+        builder.environment().putAll(variables);
+        builder.environment().put("SECRET", "of the agent");
+        Wrapper wrapper = Wrapper.start(builder);
         started.add(wrapper);
         return wrapper;
     }
