@@ -9,6 +9,7 @@ import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.RunNow;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.NodeRuntime;
+import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.OpenSingletons;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
@@ -99,6 +100,7 @@ public final class Highlander implements AutoCloseable {
         boolean closedByShutdownHook = true;
         boolean ownsLocks;
         boolean storedRequestsOnly;
+        Optional<OfAgent> ofAgent = Optional.empty();
         JvmHalt halt = JvmHalt.real();
         DoubleSupplier random = () -> ThreadLocalRandom.current().nextDouble();
 
@@ -717,12 +719,17 @@ public final class Highlander implements AutoCloseable {
     }
 
     private OpenSingleton open(Key key, ChildSpec child, Restarts restarts, Closer closer) {
+        if (child.start() instanceof StartWithTerm start && start.recipe() instanceof OfAgent job) {
+            return with(changed -> changed.ofAgent = Optional.of(job))
+                    .open(key, child.start(new StartWithTerm(child.id(), job.recipe())), restarts, closer);
+        }
         Policy policy = policy(child, restarts);
         if (settings.podLabel != null) {
             runtime.refuseSharedLabel(settings.podLabel.name(), key);
         }
         if (child.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart recipe) {
-            JobsStart jobs = runtime.openJobs(key, recipe, child.shutdown().nanos(), settings.storedRequestsOnly);
+            JobsStart jobs = runtime.openJobs(
+                    key, recipe, child.shutdown().nanos(), settings.storedRequestsOnly, settings.ofAgent.map(OfAgent::file));
             OpenSingleton singleton = open(key, child.start(new StartWithTerm(child.id(), jobs)), policy, closer);
             var unused = singleton.runner().ended().thenRun(() -> runtime.jobs().close(jobs));
             return singleton;

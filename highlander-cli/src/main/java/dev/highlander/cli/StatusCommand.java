@@ -1,7 +1,5 @@
 package dev.highlander.cli;
 
-import dev.highlander.Standstill;
-import dev.highlander.Status;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Terminal;
@@ -11,12 +9,9 @@ import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.cli.report.StatusWatch;
-import dev.highlander.internal.job.History;
-import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +27,12 @@ import picocli.CommandLine.Option;
                     + " Silent: the holder has not answered within some seconds, so it is frozen, cut off or very busy."
                     + " Wanted: no node holds the key. TOKEN is the number of the term. A - stands for an unknown value.",
             "",
-            "Below the table are the nodes that are drained and the keys that are paused. A line there also says if"
-                    + " the status is incomplete, and why. A second table shows the jobs whose records are stored; --watch leaves it out."
+            "A job of an agent may also be idle (between its runs), paused, failing (a daemon waits for its restart), ended"
+                    + " (no agent restarts it) or unfit (no machine can run it).",
+            "",
+            "Below the table are the nodes that are drained and the keys that are paused, and the differences between the job"
+                    + " files of agents. A line there also says if"
+                    + " the status is incomplete, and why. A second table shows the last and next runs of jobs. --watch shows only keys."
                     + " To check that a job has run, use history --succeeded-within.",
             "",
             "With --watch, a terminal shows the table in its place; elsewhere each change is a line, or, with --json, each"
@@ -78,13 +77,13 @@ final class StatusCommand extends PlaceCommand {
                     + " Give both or neither.");
         }
         Place place = place();
-        StatusSource source = () -> look(place);
+        StatusSource source = () -> place.glance(Optional.ofNullable(key));
         if (watch) {
             new StatusWatch(source, where.namespace(), form(), out, err, Instant::now)
                     .run(interval == null ? INTERVAL : interval);
             return ExitStatus.OK;
         }
-        Look look = withJobs(source.look(), place);
+        Look look = place.overview(Optional.ofNullable(key));
         List<Row> rows = look.rows();
         out.println(json ? StatusText.json(where.namespace(), look) : StatusText.table(look));
         if (rows.isEmpty()
@@ -96,37 +95,6 @@ final class StatusCommand extends PlaceCommand {
         return key != null && rows.stream().noneMatch(row -> row.node().isPresent())
                 ? ExitStatus.NOT_HELD
                 : ExitStatus.OK;
-    }
-
-    /** With {@code --key}, all drains are still shown: each drained node may be a standby of that key. */
-    private Look look(Place place) {
-        Status status = place.status(watch);
-        Key only = key;
-        return new Look(
-                status.keys().stream()
-                        .filter(entry -> only == null || place.isAbout(only, entry))
-                        .map(Row::of)
-                        .toList(),
-                status.standstills().stream()
-                        .filter(each -> only == null
-                                || each.kind() == Standstill.Kind.NODE
-                                || Key.parse(each.name()).normal().equals(only.normal()))
-                        .toList(),
-                status.gaps());
-    }
-
-    /** Adds the stored jobs. Asking the nodes for the others would take as long as the status itself. */
-    private Look withJobs(Look look, Place place) {
-        List<String> gaps = new ArrayList<>(look.gaps());
-        List<JobStatus> jobs = List.of();
-        try {
-            History history = place.storedHistory().only(Optional.ofNullable(key), Optional.empty());
-            jobs = history.jobs();
-            gaps.addAll(history.gaps());
-        } catch (FailedException e) {
-            gaps.add("The jobs can't be read. " + e.getMessage());
-        }
-        return new Look(look.rows(), look.standstills(), gaps, jobs);
     }
 
     private String nobody() {

@@ -1,6 +1,5 @@
 package dev.highlander.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -12,8 +11,6 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
 import dev.highlander.redis.RedisLocks;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,11 +22,7 @@ import org.junit.jupiter.api.Test;
 class RedisTest {
     /** Returns all that a command prints, on one line. */
     private static String output(int status, String... words) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(bytes, true, UTF_8);
-        int actual = new Cli(Map.of(), out, out).run(words);
-        assertThat(actual).as(bytes.toString(UTF_8)).isEqualTo(status);
-        return bytes.toString(UTF_8).replaceAll("\\s+", " ").strip();
+        return InProcess.output(Map.of(), status, words);
     }
 
     @Test

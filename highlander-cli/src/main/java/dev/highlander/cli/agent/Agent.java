@@ -7,12 +7,14 @@ import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.place.Place;
+import dev.highlander.cli.report.Listing;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.StuckChildException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,16 +38,23 @@ public final class Agent {
     private final Parts parts;
     private final Highlander highlander;
     private final Account account;
+    private final Publisher publisher;
     private final ExecutorService stoppers = Executors.newCachedThreadPool(Threads.named("highlander-stop"));
 
     // Guarded by this.
     private final Map<Key, Slot> slots = new LinkedHashMap<>();
     private final Map<Key, String> unfit = new LinkedHashMap<>();
+    private Map<Key, JobDefinition> applied = Map.of();
     private List<String> fileErrors = List.of();
     private boolean ending;
 
-    /** The things that all jobs share. */
+    /**
+     * The things that all jobs share.
+     *
+     * @param file names the job file and its machine, alike after each restart
+     */
     record Parts(
+            String file,
             Place place,
             Namespace namespace,
             Locks locks,
@@ -86,6 +96,7 @@ public final class Agent {
         this.parts = parts;
         this.highlander = highlander;
         this.account = account;
+        this.publisher = new Publisher(parts, this::listing, this::isScheduled);
     }
 
     /** Applies a reading of the file, or refuses it whole. Calls must not overlap. */
@@ -96,6 +107,7 @@ public final class Agent {
             synchronized (this) {
                 fileErrors = file.errors();
             }
+            publisher.listingChanged();
             return;
         }
         Host host = new Host(account, parts.environment); // asks the name service, so it is used outside of the lock
@@ -109,12 +121,14 @@ public final class Agent {
                     wanted.put(key, host.setUp(job));
                 } catch (Host.UnfitException e) {
                     parts.narrator.about(job.key().toString()).say("can't run on this machine. " + e.getMessage());
-                    hindered.put(key, String.valueOf(e.getMessage()));
+                    hindered.put(key, e.why);
                 }
             }
         }
         present.values().removeIf(String::isEmpty);
-        change(wanted, hindered, present.keySet());
+        change(file, wanted, hindered, present.keySet());
+        publisher.listingChanged();
+        publisher.jobsChanged();
         parts.narrator.mention("the job file has " + file.jobs().size()
                 + (file.jobs().size() == 1 ? " job: " : " jobs: ") + wanted.size() + " new or changed, "
                 + present.size() + " removed, " + hindered.size() + " that can't run here");
@@ -126,7 +140,9 @@ public final class Agent {
         return hashes;
     }
 
-    private synchronized void change(Map<Key, Host.Setup> wanted, Map<Key, String> hindered, Set<Key> removed) {
+    private synchronized void change(
+            JobFile file, Map<Key, Host.Setup> wanted, Map<Key, String> hindered, Set<Key> removed) {
+        applied = file.jobs().stream().collect(Collectors.toMap(job -> job.key().normal(), job -> job));
         fileErrors = List.of();
         unfit.clear();
         unfit.putAll(hindered);
@@ -152,7 +168,7 @@ public final class Agent {
     }
 
     private void start(Key key, Host.Setup setup) {
-        AgentJob job = new AgentJob(setup, parts);
+        AgentJob job = new AgentJob(setup, parts, publisher::listingChanged);
         Slot slot = new Slot(job, job.start(highlander));
         slots.put(key, slot);
         slot.singleton.closed().whenCompleteAsync((exit, thrown) -> ended(key, slot), stoppers);
@@ -164,6 +180,7 @@ public final class Agent {
             slot.hasEnded = true;
             if (slot.isRetired) { // a daemon that has ended by itself stays listed, so that a reload does not repeat it
                 replace(key, slot.next);
+                publisher.jobsChanged();
             }
         }
     }
@@ -195,6 +212,26 @@ public final class Agent {
                 .thenCompose(done -> parts.log.flushed().thenRun(() -> {}))
                 .completeOnTimeout(null, LAST_WORDS_SECONDS, TimeUnit.SECONDS)
                 .join();
+    }
+
+    /** Whether the file has a schedule for {@code key}, or a run of an earlier file may still go on. */
+    private synchronized boolean isScheduled(Key key) {
+        JobDefinition job = applied.get(key.normal());
+        Slot slot = slots.get(key.normal());
+        return (job != null && job.timing().isPresent())
+                || (slot != null && slot.job.definition().timing().isPresent());
+    }
+
+    private synchronized Listing listing() {
+        List<Listing.Job> jobs = new ArrayList<>();
+        applied.forEach((key, job) -> {
+            Slot slot = slots.get(key);
+            String why = unfit.get(key);
+            jobs.add(why != null
+                    ? AgentJob.listed(job, Listing.Kind.UNFIT, why)
+                    : slot == null || slot.isRetired ? AgentJob.listed(job, Listing.Kind.READY, "") : slot.job.listed());
+        });
+        return new Listing(parts.locks().node().name(), !fileErrors.isEmpty(), jobs);
     }
 
     synchronized List<Shown> jobs() {

@@ -2,16 +2,21 @@ package dev.highlander.cli.agent;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.State;
 import dev.highlander.TermStart;
+import dev.highlander.Transition;
 import dev.highlander.cli.guard.GuardedCommand;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.jobfile.JobDefinition.Timing;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.report.Listing;
 import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.Launch;
+import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,11 +37,16 @@ final class AgentJob implements ScheduledCommand.Listener {
     private final GuardedCommand command;
     private final Optional<ChangeHook> hook;
     private final Optional<Pings> pings;
+    private final Runnable whenListedAnew;
     private volatile @Nullable ScheduledCommand scheduled;
     private volatile @Nullable Singleton singleton;
+    private volatile Listing.Job listed;
 
-    AgentJob(Host.Setup setup, Agent.Parts parts) {
+    /** {@code whenListedAnew} runs after each change of {@link #listed()}. */
+    AgentJob(Host.Setup setup, Agent.Parts parts, Runnable whenListedAnew) {
         this.job = setup.job();
+        this.whenListedAnew = whenListedAnew;
+        this.listed = listed(job, Listing.Kind.READY, "");
         this.parts = parts;
         this.narrator = parts.narrator().about(job.key().toString());
         this.surroundings = new JobSurroundings(setup, parts, narrator);
@@ -62,6 +72,33 @@ final class AgentJob implements ScheduledCommand.Listener {
         return job;
     }
 
+    Listing.Job listed() {
+        return listed;
+    }
+
+    /** The hash is shortened, so that it is of little use for guessing a variable. */
+    static Listing.Job listed(JobDefinition job, Listing.Kind kind, String why) {
+        return new Listing.Job(
+                job.key(), job.hash().substring(0, 8), job.timing().map(timing -> timing.schedule().toString()), kind, why);
+    }
+
+    /** A daemon is listed as failing from its end until it runs here again. */
+    private void follow(Transition change) {
+        Listing.Kind kind = change.to() == State.CLOSED ? Listing.Kind.ENDED : Listing.Kind.FAILING;
+        String end = change.cause().orElse(null) instanceof CommandFailedException failed
+                ? "has ended with status " + failed.status()
+                : change.cause().isPresent() ? "has failed" : "has ended with status 0";
+        Listing.Job next = switch (change.reason()) {
+            case COMPLETED, FAILED, START_FAILED, CRASH_LOOP -> listed(job, kind, end);
+            case STARTED -> listed(job, Listing.Kind.READY, "");
+            default -> listed;
+        };
+        if (!next.equals(listed)) {
+            listed = next;
+            whenListedAnew.run();
+        }
+    }
+
     /** Claims the key. */
     Singleton start(Highlander shared) {
         Highlander highlander = job.child()
@@ -70,12 +107,13 @@ final class AgentJob implements ScheduledCommand.Listener {
                 .backoff(job.child().backoff())
                 .preferredNodes(job.preferredNodes().toArray(String[]::new))
                 .avoidedNodes(job.avoidedNodes().toArray(String[]::new))
+                .listener(this::follow)
                 .listener(
                         new JobNarrator(narrator, launch.program(), job.timing().isEmpty()));
         highlander = job.address().map(highlander::address).orElse(highlander);
         ChildSpec spec =
                 job.timing().isPresent() ? scheduled(highlander, job.timing().get()) : daemon(highlander);
-        Singleton started = highlander.start(job.key(), spec);
+        Singleton started = highlander.start(job.key(), OfAgent.wrap(spec, parts.file()));
         singleton = started;
         return started;
     }

@@ -15,6 +15,7 @@ import dev.highlander.cli.run.Run;
 import dev.highlander.cli.run.ServiceManager;
 import dev.highlander.cli.run.Signals;
 import dev.highlander.cli.run.StatusServer;
+import dev.highlander.internal.hint.Survey;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -56,6 +57,7 @@ public final class AgentProcess {
         this.file = file;
         this.account = account;
         this.parts = new Agent.Parts(
+                Survey.machineOf(to.how.node().name()) + " " + file.toAbsolutePath().normalize(),
                 to.place,
                 to.namespace,
                 to.place.open(to.how.node(), lease),

@@ -30,8 +30,12 @@ public final class Host {
     static final class UnfitException extends Exception {
         private static final long serialVersionUID = 1;
 
-        UnfitException(String message) {
+        /** The reason as other machines may see it: a clause without any value from the job file. */
+        final String why;
+
+        UnfitException(String why, String message) {
             super(message, null, false, false);
+            this.why = why;
         }
     }
 
@@ -76,7 +80,7 @@ public final class Host {
         Account user = job.user().isEmpty() ? own : account(job.user().get());
         Path directory = job.workingDirectory().orElse(Files.isDirectory(user.home()) ? user.home() : Path.of("/"));
         if (!Files.isDirectory(directory)) {
-            throw new UnfitException("The working directory " + directory + " does not exist. Create it.");
+            throw new UnfitException("its working directory is missing", "The working directory " + directory + " does not exist. Create it.");
         }
         // A session of its own keeps a script's "kill 0" away from the agent and the other jobs.
         List<String> prefix = new ArrayList<>(List.of(tool("setsid")));
@@ -86,12 +90,16 @@ public final class Host {
         }
         prefix.addAll(List.of("/bin/sh", "-c", ENTER, directory.toString()));
         Setup setup = new Setup(job, prefix, variables(user), own.isRoot());
+        String why = "its environment file can't be used";
         try {
+            Map<String, String> variables = setup.present();
+            why = "its program is missing or not executable";
             String program = job.words().get(0);
-            Program.check(program.contains("/") ? directory.resolve(program).toString() : program, setup.present());
+            Program.check(program.contains("/") ? directory.resolve(program).toString() : program, variables);
+            why = "its pod label can't be set";
             var unused = job.child().podLabel(environment);
         } catch (IOException | FailedException e) {
-            throw new UnfitException(String.valueOf(e.getMessage()));
+            throw new UnfitException(why, String.valueOf(e.getMessage()));
         }
         return setup;
     }
@@ -102,9 +110,10 @@ public final class Host {
         }
         Account found = accounts.computeIfAbsent(user, name -> Account.named(name, environment))
                 .orElseThrow(() -> new UnfitException(
-                        "The user " + PrintableText.of(user) + " does not exist here. Create it, or name another."));
+                        "its user is missing",
+"The user " + PrintableText.of(user) + " does not exist here. Create it, or name another."));
         if (!own.isRoot() && !found.uid().equals(own.uid())) {
-            throw new UnfitException("The agent runs as " + own.name() + ", so it can't become " + found.name()
+            throw new UnfitException("the agent can't become its user", "The agent runs as " + own.name() + ", so it can't become " + found.name()
                     + ". Run the agent as that user or as root, or leave user out.");
         }
         return found;
@@ -112,7 +121,7 @@ public final class Host {
 
     private String tool(String name) throws UnfitException {
         return Program.find(name, environment)
-                .orElseThrow(() -> new UnfitException("The agent needs " + name + ". Install util-linux."))
+                .orElseThrow(() -> new UnfitException("util-linux is missing", "The agent needs " + name + ". Install util-linux."))
                 .toAbsolutePath()
                 .toString();
     }

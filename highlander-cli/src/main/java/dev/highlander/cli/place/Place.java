@@ -6,6 +6,7 @@ import dev.highlander.Status;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.internal.hint.KeyList;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
@@ -158,8 +159,7 @@ public final class Place {
         return ask(() -> KeyList.read(directory(), false));
     }
 
-    /** Reads the status. {@code quickly} may show a slow holder as silent instead of waiting for it. */
-    public Status status(boolean quickly) {
+    private Status status(boolean quickly) {
         return ask(() -> StatusReader.read(service, directory(), quickly));
     }
 
@@ -168,9 +168,14 @@ public final class Place {
         return ask(() -> History.read(service, directory()));
     }
 
-    /** Reads the jobs from the store only, which is quick. */
-    public History storedHistory() {
-        return ask(() -> History.readStored(service));
+    /** Reads the keys and the standstills for a caller that polls. A slow holder may be shown as silent. */
+    public Look glance(Optional<Key> only) {
+        return new Overview(service, directory(), status(true), only).keys();
+    }
+
+    /** Reads the keys, the standstills, the jobs and the files of the agents. This asks the nodes, and may take some seconds. */
+    public Look overview(Optional<Key> only) {
+        return ask(new Overview(service, directory(), status(false), only)::all);
     }
 
     /** Whether {@code entry} is about {@code key}. Postgres shows only a key's number if its holder does not answer. */

@@ -21,11 +21,12 @@ public interface StatusSource {
      * A {@link Status} in the form of the output.
      *
      * @param gaps sentences that say why it may be incomplete
-     * @param jobs the jobs whose records are stored
+     * @param jobs the last and next runs of scheduled jobs
+     * @param files the job files of the running agents
      */
-    record Look(List<Row> rows, List<Standstill> standstills, List<String> gaps, List<JobStatus> jobs) {
+    record Look(List<Row> rows, List<Standstill> standstills, List<String> gaps, List<JobStatus> jobs, JobFiles files) {
         public Look(List<Row> rows, List<Standstill> standstills, List<String> gaps) {
-            this(rows, standstills, gaps, List.of());
+            this(rows, standstills, gaps, List.of(), JobFiles.NONE);
         }
     }
 
@@ -33,7 +34,8 @@ public interface StatusSource {
      * A key with its holder and its standbys, in the form of the JSON output.
      *
      * @param state {@code running}, {@code held} (the holder is settling or stopping), {@code silent} (the holder does not
-     *     answer), or {@code wanted} (no node holds it)
+     *     answer), or {@code wanted} (no node holds it). A job of an agent may also be {@code idle}, {@code paused},
+     *     {@code failing}, {@code ended} or {@code unfit}
      * @param node the holder, if there is one
      * @param waiting the standbys; absent if the lock service does not know them
      */
@@ -55,6 +57,15 @@ public interface StatusSource {
                     holder.map(Holder::token).orElse(OptionalLong.empty()),
                     holder.flatMap(Holder::address),
                     entry.waiting());
+        }
+
+        static Row wanted(String key) {
+            return new Row(
+                    key, "wanted", Optional.empty(), Optional.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
+        }
+
+        Row as(String other) {
+            return new Row(key, other, node, since, token, address, waiting);
         }
     }
 }

@@ -28,11 +28,12 @@ public final class StatusText {
         return aligned(lines);
     }
 
-    /** The table, a line for each standstill and each gap, and a table of jobs if there are any. */
+    /** The table, a line for each standstill, each remark on the job files and each gap, and a table of jobs if there are any. */
     public static String table(Look look) {
         return Stream.of(
                         Stream.of(table(look.rows())),
                         look.standstills().stream().map(StatusText::sentence),
+                        look.files().remarks().stream(),
                         look.gaps().stream().map(StatusText::incomplete))
                 .flatMap(lines -> lines)
                 .collect(Collectors.joining(
@@ -90,6 +91,7 @@ public final class StatusText {
     public static String json(Namespace namespace, Look look) {
         Map<String, Object> fields = fields(namespace, look);
         fields.put("jobs", JobsText.json(look.jobs(), 1));
+        fields.put("files", look.files());
         return Json.pretty(fields);
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.InProcess;
 import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.PostgresServer;
 import java.io.IOException;
@@ -90,6 +91,11 @@ public abstract class Agents {
         Wrapper command = highlander(words);
         assertThat(command.await()).as("%s", command).isZero();
         return String.join("\n", command.out());
+    }
+
+    /** Like {@link #ask}, but in this JVM, which is cheaper. Returns the output on one line, with single blanks. */
+    protected final String askHere(String... words) {
+        return InProcess.output(variables, 0, words);
     }
 
     /** The process whose id ends a line. */

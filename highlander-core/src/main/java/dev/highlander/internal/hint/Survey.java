@@ -57,7 +57,8 @@ public record Survey(KeyDirectory directory, List<Entry> keys, Roster roster, Op
         return node.equals(name) || machineOf(node).equals(name);
     }
 
-    static String machineOf(String node) {
+    /** Returns the name of a node without the id of its process. */
+    public static String machineOf(String node) {
         return node.replaceFirst(":\\d+$", "");
     }
 

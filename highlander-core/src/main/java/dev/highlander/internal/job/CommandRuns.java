@@ -118,9 +118,7 @@ public final class CommandRuns {
 
     /** Takes the record over from earlier terms. A scheduled job of the same name keeps its schedule and its next tick. */
     private JobRecord entered(JobRecord found, Term term) {
-        JobRecord record = found.open()
-                .map(run -> found.withOpenAs(Entries.ended(run, Outcome.LOST, JobRecord.NEVER, "its term ended first")))
-                .orElse(found);
+        JobRecord record = found.withOpenAsLost();
         if (!isScheduled(found)) {
             return record.by(term.token(), Ending.OPEN, schedule.isEmpty() ? found.schedule() : schedule);
         }
@@ -160,6 +158,7 @@ public final class CommandRuns {
     }
 
     private JobRecord parse(String text) {
-        return JobRecord.parse(text).orElse(JobRecord.blank(key, key.toString()));
+        JobRecord record = JobRecord.parse(text).orElse(JobRecord.blank(key, key.toString()));
+        return AgentRecords.isRemoved(text) ? AgentRecords.unscheduled(record, "") : record;
     }
 }

@@ -35,18 +35,26 @@ import java.util.stream.Collectors;
  * @param stored whether a store was read
  * @param unasked says which setting would store records, if there is no store because nobody has asked for one
  * @param gaps sentences that say why jobs may be missing
+ * @param hasAgents whether the store shows that the namespace has had an agent
  */
-public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> unasked, List<String> gaps) {
+public record History(
+        List<JobStatus> jobs, boolean stored, Optional<Problem> unasked, List<String> gaps, boolean hasAgents) {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
     private static final int BATCH = 40;
 
     /** Reads for a visitor. */
     public static History read(LockService service, KeyDirectory directory) throws InterruptedException {
+        return read(service, directory, Optional.empty());
+    }
+
+    /** Reads for a visitor that may have a survey already. */
+    public static History read(LockService service, KeyDirectory directory, Optional<Survey> known)
+            throws InterruptedException {
         Reader reader = new Reader(service::visitJobRecords);
         if (reader.unstored.isPresent() || !service.guardsTextsLikeNotes()) {
             reader.askNodes(() -> {
-                Survey survey = Survey.of(directory);
+                Survey survey = known.isPresent() ? known.get() : Survey.of(directory);
                 return service.visit((nodes, notes, patience) ->
                         reader.poll(new Requester(nodes, notes, "", Node.here().name(), patience), survey));
             });
@@ -71,19 +79,27 @@ public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> un
         return reader.history(locks.time());
     }
 
-    /** Selects jobs by key and by name. A damaged record among the others becomes a gap, because it may be a wanted job's. */
+    /**
+     * Selects jobs by key and by name. A removed job is selected only by its key. A damaged record among the others becomes a gap, because
+     * it may be a wanted job's.
+     */
     @CheckReturnValue
     public History only(Optional<Key> key, Optional<Key> name) {
         List<JobStatus> wanted = new ArrayList<>();
         List<String> more = new ArrayList<>(gaps);
         for (JobStatus job : jobs) {
-            if (matches(key, job.key()) && matches(name, Key.of(job.name()))) {
+            if (matches(key, job.key()) && matches(name, Key.of(job.name())) && (key.isPresent() || !isRemoved(job))) {
                 wanted.add(job);
             } else {
                 job.problem().filter(KnownJobs::isDamage).ifPresent(more::add);
             }
         }
-        return new History(wanted, stored, unasked, more);
+        return new History(wanted, stored, unasked, more, hasAgents);
+    }
+
+    /** Whether the job has left the file of the agent that held it last. */
+    public static boolean isRemoved(JobStatus job) {
+        return job.schedule().equals(AgentRecords.REMOVED) && job.next().isEmpty();
     }
 
     /** Returns a question that suggests a known key or name for a mistyped one. It begins with a blank, or is empty. */
@@ -185,7 +201,8 @@ public record History(List<JobStatus> jobs, boolean stored, Optional<Problem> un
                     known.all(time.instant().toEpochMilli()),
                     unstored.isEmpty(),
                     unstored.filter(why -> !JobLog.isUnwanted(why)),
-                    List.copyOf(gaps));
+                    List.copyOf(gaps),
+                    known.hasAgents());
         }
     }
 }

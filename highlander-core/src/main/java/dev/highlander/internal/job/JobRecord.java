@@ -170,6 +170,11 @@ public record JobRecord(
         return withHistory(next, entry);
     }
 
+    JobRecord withOpenAsLost() {
+        return open().map(run -> withOpenAs(Entries.ended(run, Outcome.LOST, NEVER, "its term ended first")))
+                .orElse(this);
+    }
+
     private JobRecord withHistory(List<RunRecord> entries, RunRecord changed) {
         while (entries.size() > MOST_ENTRIES) {
             dropOldest(entries);

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Merges what the store and the nodes say about jobs. Of two records of one job, the later stamp wins. There is no I/O. */
@@ -27,9 +29,20 @@ final class KnownJobs {
 
     private final Map<String, Known> byId = new HashMap<>();
     private final Map<String, JobStatus> own = new HashMap<>();
+    /** The ids of the jobs that have left their job file, unless a node is known to have them. */
+    private final Set<String> removed = new HashSet<>();
+
+    private boolean hasAgents;
 
     /** Takes a text of the store. A text that can't be read becomes a job that is named after its id. */
     void stored(String id, String text) {
+        if (text.equals(AgentRecords.AGENTS)) {
+            hasAgents = true;
+            return;
+        }
+        if (AgentRecords.isRemoved(text)) {
+            removed.add(id);
+        }
         if (RunNowMessage.parse(text).stream().anyMatch(RunNowMessage.Start.class::isInstance)) {
             return;
         }
@@ -41,6 +54,10 @@ final class KnownJobs {
                     return new Known(JobRecord.blank(Key.of(name), name), Stamp.NONE, true, Optional.of(problem));
                 });
         byId.put(id, known);
+    }
+
+    boolean hasAgents() {
+        return hasAgents;
     }
 
     /** Whether {@code problem} is that of a record whose job is unknown. */
@@ -60,6 +77,7 @@ final class KnownJobs {
     void offered(Offer offer, Optional<String> whyUnread) {
         JobRecord blank = JobRecord.blank(offer.key(), offer.job());
         Known known = byId.getOrDefault(blank.id(), new Known(blank, Stamp.NONE, false, Optional.empty()));
+        removed.remove(blank.id());
         boolean stored = offer.kept() == Kept.STORED;
         Optional<String> problem = known.problem;
         if (stored && whyUnread.isPresent()) {
@@ -98,7 +116,10 @@ final class KnownJobs {
         byId.forEach((id, each) -> {
             Optional<JobStatus> here = Optional.ofNullable(own.get(id));
             Optional<String> problem = each.problem.or(() -> here.flatMap(JobStatus::problem));
-            all.add(each.record.status(
+            JobRecord record = removed.contains(id) && here.isEmpty()
+                    ? AgentRecords.unscheduled(each.record, AgentRecords.REMOVED)
+                    : each.record;
+            all.add(record.status(
                     now,
                     SLACK_MILLIS,
                     each.stored,

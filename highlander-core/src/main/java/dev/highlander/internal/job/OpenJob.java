@@ -48,8 +48,16 @@ public final class OpenJob {
     private @Nullable JobRecord remembered;
     private volatile @Nullable JobRunner runner;
 
-    /** The settings of the job's singleton. */
-    public record Settings(long graceNanos, boolean obeysOnlyStored, Supplier<Optional<Standstill>> standstill) {}
+    /**
+     * The settings of the job's singleton.
+     *
+     * @param file names the job file, if an agent runs the job
+     */
+    public record Settings(
+            long graceNanos,
+            boolean obeysOnlyStored,
+            Optional<String> file,
+            Supplier<Optional<Standstill>> standstill) {}
 
     OpenJob(JobBook book, Key key, JobSpec spec, Settings settings) {
         this.book = book;
@@ -96,6 +104,11 @@ public final class OpenJob {
                 .get()
                 .filter(what -> what.kind() == Standstill.Kind.KEY)
                 .isPresent();
+    }
+
+    /** The text that follows the content of each stored record. */
+    String mark() {
+        return settings.file.map(AgentRecords::mark).orElse("");
     }
 
     JobBook book() {

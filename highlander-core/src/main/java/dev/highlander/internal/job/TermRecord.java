@@ -133,7 +133,7 @@ final class TermRecord {
             Consumer<Optional<JobRecord>> conflict) {
         String before = expected;
         Stamp stamp = Stamp.above(SharedRecord.of(job.id(), before).stamp().version(), term.token(), book.id());
-        String text = new SharedRecord(job.id(), stamp, write.record().content()).text();
+        String text = new SharedRecord(job.id(), stamp, write.record().content() + job.mark()).text();
         Function<JobRecords, Writing> attempt = store -> {
             String stored = store.replace(job.id(), before, text) ? text : textIn(store);
             return stored.equals(text)

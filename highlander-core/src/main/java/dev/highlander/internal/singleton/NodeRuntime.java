@@ -20,6 +20,7 @@ import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -96,9 +97,10 @@ public final class NodeRuntime {
     }
 
     /** Opens the jobs of a singleton, and returns the recipe that runs them. */
-    public JobsStart openJobs(Key key, JobsStart recipe, long graceNanos, boolean obeysOnlyStored) {
+    public JobsStart openJobs(
+            Key key, JobsStart recipe, long graceNanos, boolean obeysOnlyStored, Optional<String> file) {
         OpenJob.Settings settings =
-                new OpenJob.Settings(graceNanos, obeysOnlyStored, () -> standstills.of(key, obeysOnlyStored));
+                new OpenJob.Settings(graceNanos, obeysOnlyStored, file, () -> standstills.of(key, obeysOnlyStored));
         return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));
     }
 

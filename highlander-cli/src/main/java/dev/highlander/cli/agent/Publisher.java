@@ -1,0 +1,102 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.cli.report.Listing;
+import dev.highlander.internal.job.AgentRecords;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Lets other machines know the jobs of this agent: it answers {@code highlander status}, and marks the records of removed jobs. */
+final class Publisher {
+    private static final long PAUSE_MILLIS = 200;
+    private static final long RETRY_MILLIS = 5_000;
+    /** An asker repeats its question. It gets a second answer only if the first may have been lost. */
+    private static final long REPEAT_NANOS = 3_000_000_000L;
+
+    private final Agent.Parts parts;
+    private final Supplier<Listing> listing;
+    private final Predicate<Key> isScheduled;
+    /** Has two threads, so that a slow store does not delay the listing. */
+    private final ScheduledExecutorService work = Executors.newScheduledThreadPool(2, Threads.named("highlander-publish"));
+
+    private final AtomicBoolean isListingDue = new AtomicBoolean();
+    private final AtomicBoolean isMarkingDue = new AtomicBoolean();
+    private final Map<String, Long> answeredAt = new ConcurrentHashMap<>();
+    private final Object marking = new Object();
+
+    /** Is prepared beforehand, because the answer must precede that to the roll call. */
+    private volatile Function<String, List<String>> answers = call -> List.of();
+
+    private boolean hasComplained; // guarded by marking
+
+    Publisher(Agent.Parts parts, Supplier<Listing> listing, Predicate<Key> isScheduled) {
+        this.parts = parts;
+        this.listing = listing;
+        this.isScheduled = isScheduled;
+        parts.locks().messages().ifPresent(nodes -> {
+            var unused = nodes.listen(text -> Listing.callIn(text).ifPresent(call -> answer(nodes, call)));
+        });
+    }
+
+    /** Runs on the thread of the lock service. */
+    private void answer(Messages nodes, String call) {
+        long now = System.nanoTime();
+        answeredAt.values().removeIf(at -> now - at >= REPEAT_NANOS);
+        if (answeredAt.putIfAbsent(call, now) == null) {
+            MessageCodec.send(nodes, answers.apply(call));
+        }
+    }
+
+    void listingChanged() {
+        once(isListingDue, PAUSE_MILLIS, this::prepare);
+    }
+
+    private synchronized void prepare() {
+        answers = listing.get().answers();
+    }
+
+    /** Call this after each reading of the file, and after the end of a job that has left it. */
+    void jobsChanged() {
+        once(isMarkingDue, PAUSE_MILLIS, this::mark);
+    }
+
+    private void once(AtomicBoolean isDue, long millis, Runnable task) {
+        if (!isDue.getAndSet(true)) {
+            Runnable due = () -> {
+                isDue.set(false);
+                task.run();
+            };
+            var unused = work.schedule(due, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void mark() {
+        if (!parts.locks().condition().isReached()) {
+            once(isMarkingDue, PAUSE_MILLIS, this::mark);
+            return;
+        }
+        synchronized (marking) {
+            try {
+                AgentRecords.update(parts.locks().jobRecords(), parts.file(), isScheduled);
+                hasComplained = false;
+            } catch (RuntimeException e) {
+                if (!hasComplained && parts.locks().condition().isReached()) {
+                    parts.narrator().say("the records of jobs can't be updated, so highlander status may be out of date."
+                            + " The agent tries again. " + e.getMessage());
+                    hasComplained = true;
+                }
+                once(isMarkingDue, RETRY_MILLIS, this::mark);
+            }
+        }
+    }
+}

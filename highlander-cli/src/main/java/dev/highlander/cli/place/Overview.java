@@ -1,0 +1,152 @@
+package dev.highlander.cli.place;
+
+import dev.highlander.Standstill;
+import dev.highlander.Status;
+import dev.highlander.cli.report.JobFiles;
+import dev.highlander.cli.report.Listing;
+import dev.highlander.cli.report.StatusSource.Look;
+import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.internal.hint.Requester;
+import dev.highlander.internal.hint.Sentences;
+import dev.highlander.internal.hint.Survey;
+import dev.highlander.internal.job.History;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Node;
+import dev.highlander.spi.LockService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Reads all that {@code highlander status} shows. A part that can't be read becomes a gap, so that the other parts are still shown. */
+final class Overview {
+    private static final int MOST_CALLS = 3;
+
+    private final LockService service;
+    private final KeyDirectory directory;
+    private final Status status;
+    private final Optional<Key> only;
+    private final List<String> gaps;
+
+    Overview(LockService service, KeyDirectory directory, Status status, Optional<Key> only) {
+        this.service = service;
+        this.directory = directory;
+        this.status = status;
+        this.only = only;
+        this.gaps = new ArrayList<>(status.gaps());
+    }
+
+    /** The keys and the standstills. With a key, all drains are still shown: each drained node may be a standby of that key. */
+    Look keys() {
+        return new Look(rows(status.keys()), standstills(), gaps);
+    }
+
+    private List<Row> rows(List<Entry> entries) {
+        return entries.stream()
+                .filter(entry -> only.isEmpty() || directory.isListedAs(only.get(), entry.key()))
+                .map(Row::of)
+                .toList();
+    }
+
+    private List<Standstill> standstills() {
+        return status.standstills().stream()
+                .filter(each -> only.isEmpty()
+                        || each.kind() == Standstill.Kind.NODE
+                        || Key.parse(each.name()).normal().equals(only.get().normal()))
+                .toList();
+    }
+
+    /** Adds the jobs and the agents. Where asking the nodes takes seconds and a right to write, they are asked only if agents exist. */
+    Look all() throws InterruptedException {
+        Optional<History> history = Optional.empty();
+        JobFiles files = JobFiles.NONE;
+        try {
+            history = Optional.of(History.readStored(service));
+        } catch (LocksUnavailableException | UnsupportedOperationException e) {
+            add("The jobs can't be read. " + e.getMessage());
+        }
+        boolean asksFreely = !service.guardsTextsLikeNotes();
+        try {
+            if (asksFreely || history.filter(History::hasAgents).isPresent()) {
+                Survey survey = new Survey(directory, status.keys(), directory.roster(), Optional.empty());
+                List<Listing> listings = service.visit((nodes, notes, patience) ->
+                        listings(new Requester(nodes, notes, "", Node.here().name(), patience), survey));
+                files = JobFiles.of(listings, held(), only);
+                if (asksFreely && history.isPresent() && lacksRecords(history.get(), files)) {
+                    history = Optional.of(History.read(service, directory, Optional.of(survey)));
+                }
+            }
+        } catch (UnsupportedOperationException e) {
+            // The lock service carries no messages.
+        } catch (LocksUnavailableException e) {
+            add("The nodes can't be asked for their jobs. " + e.getMessage());
+        }
+        history = history.map(all -> all.only(only, Optional.empty()));
+        history.ifPresent(selected -> selected.gaps().forEach(this::add));
+        List<JobStatus> jobs = history.map(History::jobs).orElse(List.of()).stream()
+                .filter(job -> !History.isRemoved(job))
+                .toList();
+        List<Row> rows = files.rows(rows(named(files)), status.standstills(), jobs, !asksFreely);
+        return new Look(rows, standstills(), List.copyOf(gaps), jobs, files);
+    }
+
+    private List<Listing> listings(Requester requester, Survey survey) throws InterruptedException {
+        for (int calls = 1; ; calls++) {
+            String call = UUID.randomUUID().toString();
+            Requester.Poll poll = requester.poll(List.of(Listing.question(call)), survey, Optional.empty());
+            Listing.Answers answers = Listing.answersTo(call, poll.texts());
+            if (answers.isWhole() || calls == MOST_CALLS) {
+                List<String> silent = new ArrayList<>(poll.silent());
+                answers.listings().forEach(listing -> silent.remove(listing.node()));
+                Sentences.silence(silent).ifPresent(this::add);
+                if (!answers.isWhole()) {
+                    add("The jobs of an agent have arrived only in part, and are left out. Ask again.");
+                }
+                return answers.listings();
+            }
+        }
+    }
+
+    private Set<Key> held() {
+        return status.keys().stream()
+                .filter(entry -> entry.holder().isPresent())
+                .map(entry -> entry.key().normal())
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean lacksRecords(History history, JobFiles files) {
+        Set<Key> stored = history.jobs().stream()
+                .filter(job -> !History.isRemoved(job))
+                .map(job -> job.key().normal())
+                .collect(Collectors.toSet());
+        return !history.stored()
+                || files.jobs().stream().anyMatch(job -> job.isScheduled() && !stored.contains(Key.parse(job.key()).normal()));
+    }
+
+    /** Gives the keys of silent holders their names, because Postgres lists them by number. */
+    private List<Entry> named(JobFiles files) {
+        List<Key> known = files.jobs().stream().map(job -> Key.parse(job.key())).toList();
+        return status.keys().stream()
+                .map(entry -> entry.state() != KeyDirectory.State.SILENT
+                        ? entry
+                        : known.stream()
+                                .filter(key -> directory.isListedAs(key, entry.key()))
+                                .findFirst()
+                                .map(key -> new Entry(key, entry.state(), entry.holder(), entry.waiting()))
+                                .orElse(entry))
+                .toList();
+    }
+
+    /** Each roll call finds the same silent nodes, and one line about them is enough. */
+    private void add(String gap) {
+        if (gaps.stream().noneMatch(known -> known.startsWith(gap))) {
+            gaps.add(gap);
+        }
+    }
+}

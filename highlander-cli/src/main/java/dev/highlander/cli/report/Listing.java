@@ -1,0 +1,154 @@
+package dev.highlander.cli.report;
+
+import dev.highlander.cli.input.PrintableText;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs in the file of one agent, as it tells them to {@code highlander status}. Everybody who may connect to the lock service can
+ * read a listing, so it has no commands and no variables.
+ *
+ * <p>Agents of all versions share this format. A listing is a compressed text of {@link MessageCodec}, sent in parts.
+ *
+ * @param refused whether the last reload was refused. The jobs are then those of the file before
+ */
+public record Listing(String node, boolean refused, List<Job> jobs) {
+    private static final String QUESTION = "agent-list";
+    private static final String PART = "agent-part";
+    private static final int PART_LENGTH = Messages.MAX_LENGTH - 200;
+    private static final int MOST_BYTES = 4 << 20;
+
+    /** The state of a job on one agent. The names are part of the format. */
+    public enum Kind {
+        /** The agent runs the job, or stands by. */
+        READY,
+        /** The daemon has ended here, and the agent will start it again. */
+        FAILING,
+        /** The daemon has ended here, and the agent will not start it again. */
+        ENDED,
+        /** The machine lacks something that the job needs. */
+        UNFIT
+    }
+
+    /**
+     * One job of the file.
+     *
+     * @param schedule empty for a daemon
+     * @param why a clause that explains the kind; empty if the job is ready
+     */
+    public record Job(Key key, String hash, Optional<String> schedule, Kind kind, String why) {}
+
+    /** {@code call} identifies one question. */
+    public static String question(String call) {
+        return MessageCodec.message(QUESTION, call);
+    }
+
+    /** Returns the call of a {@link #question}, or nothing for any other text. */
+    public static Optional<String> callIn(String text) {
+        return text.startsWith(QUESTION + " ")
+                ? MessageCodec.read(text, words -> words[1]).stream().filter(call -> call.length() <= 40).findFirst()
+                : Optional.empty();
+    }
+
+    /** Compresses this listing once, and returns the function that gives the answer to a call. */
+    public Function<String, List<String>> answers() {
+        StringBuilder text = new StringBuilder(MessageCodec.message("agent", node, refused ? "refused" : "applied"));
+        jobs.forEach(job -> text.append(';')
+                .append(MessageCodec.message(
+                        "has", job.key.toString(), job.hash, job.schedule.orElse(""), job.kind.name(), job.why)));
+        String packed = pack(text.toString());
+        String id = UUID.randomUUID().toString();
+        int parts = (packed.length() + PART_LENGTH - 1) / PART_LENGTH;
+        return call -> IntStream.range(0, parts)
+                .mapToObj(part -> MessageCodec.message(PART, call, id, Integer.toString(part), Integer.toString(parts))
+                        + " "
+                        + packed.substring(part * PART_LENGTH, Math.min(packed.length(), (part + 1) * PART_LENGTH)))
+                .toList();
+    }
+
+    /**
+     * The answers to one call.
+     *
+     * @param isWhole false if a part is missing or damaged
+     */
+    public record Answers(List<Listing> listings, boolean isWhole) {}
+
+    private record Part(String id, int number, int of, String text) {}
+
+    /** Reads the answers to {@code call} in {@code texts}. Of two listings of one node, the later one counts. */
+    public static Answers answersTo(String call, List<String> texts) {
+        Map<String, SortedMap<Integer, Part>> byId = new LinkedHashMap<>();
+        Function<String[], @Nullable Part> reader = words -> words[0].equals(PART) && words[1].equals(call)
+                ? new Part(words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]), words[5])
+                : null;
+        texts.stream()
+                .flatMap(text -> MessageCodec.read(text, reader).stream())
+                .forEach(part -> byId.computeIfAbsent(part.id, id -> new TreeMap<>()).put(part.number, part));
+        Map<String, Listing> byNode = new TreeMap<>();
+        boolean isWhole = true;
+        for (SortedMap<Integer, Part> parts : byId.values()) {
+            Optional<Listing> listing = parts.values().stream().allMatch(part -> part.of == parts.size())
+                    ? unpack(parts.values().stream().map(Part::text).collect(Collectors.joining())).flatMap(Listing::parse)
+                    : Optional.empty();
+            listing.ifPresent(whole -> byNode.put(whole.node, whole));
+            isWhole &= listing.isPresent();
+        }
+        return new Answers(List.copyOf(byNode.values()), isWhole);
+    }
+
+    private static Optional<Listing> parse(String text) {
+        Function<String[], @Nullable Job> job = words -> words[0].equals("has")
+                ? new Job(
+                        Key.parse(words[1]),
+                        PrintableText.of(words[2]),
+                        Optional.of(PrintableText.of(words[3])).filter(schedule -> !schedule.isEmpty()),
+                        Kind.valueOf(words[4]),
+                        PrintableText.of(words[5]))
+                : null;
+        Function<String[], @Nullable Listing> head = words -> words[0].equals("agent")
+                ? new Listing(PrintableText.of(words[1]), words[2].equals("refused"), MessageCodec.read(text, job))
+                : null;
+        return MessageCodec.read(text.split(";", 2)[0], head).stream().findFirst();
+    }
+
+    private static String pack(String text) {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (OutputStream out = new DeflaterOutputStream(packed)) {
+            out.write(text.getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(packed.toByteArray());
+    }
+
+    private static Optional<String> unpack(String packed) {
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(Base64.getUrlDecoder().decode(packed)))) {
+            String text = new String(in.readNBytes(MOST_BYTES), StandardCharsets.US_ASCII);
+            return in.read() < 0 ? Optional.of(text) : Optional.empty();
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package dev.highlander.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.cli.Wrapper;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+@Execution(ExecutionMode.CONCURRENT)
+class StatusOfAgentsTest extends Agents {
+    private static final String SELDOM = "schedule: '0 0 29 2 *'";
+    private static final String STAYS = "stays: {shell: 'true', " + SELDOM + "}\n";
+
+    private void awaitStatus(Consumer<String> check) {
+        await().atMost(2, TimeUnit.MINUTES).untilAsserted(() -> check.accept(askHere("status")));
+    }
+
+    @Test
+    void the_status_has_every_job_and_the_differences_of_living_agents() throws Exception {
+        String common = STAYS + """
+                nowhere: {command: [secret-program]}
+                once: {shell: 'exit 3', restart: never}
+                """;
+        write(common + "backup: {shell: 'echo 1', " + SELDOM + "}\nold: {shell: 'true', " + SELDOM + "}");
+        Wrapper a = agent("a");
+        a.awaitErr("the job file has");
+        write(common + "backup: {shell: 'echo 2', " + SELDOM + "}");
+        Wrapper b = agent("b");
+        b.awaitErr("the job file has");
+        write("broken: {}");
+        b.signal("HUP");
+
+        awaitStatus(status -> assertThat(status)
+                .contains(
+                        "stays idle",
+                        "nowhere unfit",
+                        "once ended",
+                        "b has refused its job file",
+                        "old: not in the file of b.",
+                        "backup: one version on a; another on b.",
+                        "nowhere: can't run on a, b, because its program is missing",
+                        "once: has ended with status 3 on a, b, and will not be restarted",
+                        "-02-29T00:00:00Z"));
+        assertThat(askHere("status", "--json")).contains("\"missingOn\" : [ \"b\" ]").doesNotContain("secret-program");
+
+        b.signal("KILL");
+        awaitStatus(status -> assertThat(status).contains("backup idle a").doesNotContain("another on", "not in the file", "refused"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_job_that_has_left_the_file_is_not_due_any_more_but_that_of_a_dead_agent_is() throws Exception {
+        String later = "later: {shell: 'true', " + SELDOM + "}\n";
+        write(STAYS + later + "goes: {shell: 'true', " + SELDOM + "}\nturns: {shell: 'true', " + SELDOM + "}");
+        Wrapper a = agent("a", "--http", "0");
+        awaitStatus(status -> assertThat(status).contains("goes idle", "turns idle", "later idle", "stays idle"));
+
+        write(STAYS + later + "turns: {shell: 'exec sleep 600'}");
+        a.signal("HUP");
+        awaitStatus(status -> assertThat(status).contains("later idle", "turns held").doesNotContain("goes", "turns -"));
+        assertThat(get(a, "/metrics").lines().filter(line -> line.startsWith("highlander_job_overdue")))
+                .hasSize(2);
+        assertThat(askHere("history")).contains("stays").doesNotContain("goes", "turns");
+        assertThat(askHere("history", "--key", "goes")).contains("goes - - - - removed");
+
+        a.signal("TERM");
+        assertThat(a.await()).isZero();
+        write(STAYS);
+        Wrapper again = agent("a");
+        awaitStatus(status -> assertThat(status).contains("stays idle").doesNotContain("later"));
+
+        again.signal("KILL");
+        again.await();
+        write("other: {shell: 'true', " + SELDOM + "}");
+        agent("b");
+        awaitStatus(status -> assertThat(status).contains("other idle b"));
+        assertThat(askHere("history")).containsPattern("stays - - - \\d+-02-29T");
+    }
+}

@@ -1,0 +1,25 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Term;
+import dev.highlander.TermStart;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.ChildSpec;
+
+/**
+ * Declares a child to be a job of {@code highlander agent}. The recipe is unwrapped when the singleton opens.
+ *
+ * @param file names one job file on one machine
+ */
+public record OfAgent(TermStart recipe, String file) implements TermStart {
+
+    /** {@code child} must have a recipe that needs a term. */
+    public static ChildSpec wrap(ChildSpec child, String file) {
+        StartWithTerm start = (StartWithTerm) child.start();
+        return child.start(new StartWithTerm(child.id(), new OfAgent(start.recipe(), file)));
+    }
+
+    @Override
+    public Child start(Term term) {
+        throw new IllegalStateException("The job of an agent can't be started by another recipe.");
+    }
+}
