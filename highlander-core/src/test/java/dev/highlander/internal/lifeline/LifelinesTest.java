@@ -160,7 +160,7 @@ class LifelinesTest {
     @Test
     void a_taken_port_is_a_problem_of_a_ready_service_until_a_later_connection_finds_it_free() throws Exception {
         Watching node;
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             node = node("node", Listen.parse("auto:" + taken.getLocalPort()), LEASE);
             Await.until(() -> node.problem().endsWith("[NOT_LISTENING]"));
             assertThat(node.lifelines.announcement()).isNull();

@@ -127,7 +127,8 @@ final class SimWorld {
     private void begin(int place) {
         double rate = chance(0.7) ? (place == 0 ? 0.9 : 1.1) : 0.9 + random.nextDouble() * 0.2;
         long wallOffset = (long) ((random.nextDouble() - 0.5) * L / 2);
-        SimNode.Kind kind = listens ? SimNode.Kind.values()[random.nextInt(4)] : SimNode.Kind.DOES_NOT_LISTEN;
+        List<SimNode.Kind> kinds = List.of(SimNode.Kind.values());
+        SimNode.Kind kind = listens ? kinds.get(random.nextInt(kinds.size())) : SimNode.Kind.DOES_NOT_LISTEN;
         SimNode node = new SimNode(this, "n" + place, rate, wallOffset, rules.apply(LEASE), keys, kind);
         nodes.set(place, node);
         at(now() + random.nextInt(2000) * MILLI, node::start);
