@@ -14,6 +14,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
+import dev.highlander.spi.OutputStore;
 import dev.highlander.time.Time;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -290,6 +292,35 @@ abstract class JobsContract {
     }
 
     /** Skips the test unless the service stores records of jobs. */
+    @Test
+    void output_is_stored_byte_for_byte_if_its_version_is_the_expected_one() throws Exception {
+        OutputStore a = outputs(open("a"));
+        OutputStore b = outputs(open("b"));
+        Key key = key("caf\u00e9 'backup'?");
+        byte[] content = new byte[100_000];
+        new Random(1).nextBytes(content);
+        content[0] = 0;
+
+        assertThat(b.read(key)).isEmpty();
+        assertThat(a.replace(key, "1-a", "2-a", content)).isFalse();
+        assertThat(a.version(key)).isEmpty();
+        assertThat(a.replace(key, "", "1-a", new byte[] {'\n'})).isTrue();
+        assertThat(b.replace(key, "", "1-b", content)).isFalse();
+        assertThat(b.replace(key, "1-a", "2-b", content)).isTrue();
+        assertThat(a.replace(key, "1-a", "1-c", new byte[] {1})).isFalse();
+        b.retain(List.of(key, key("without output")));
+
+        assertThat(a.version(key)).isEqualTo("2-b");
+        assertThat(a.read(key).orElseThrow()).isEqualTo(content);
+        assertThat(outputs(openInAnotherNamespace("c")).read(key)).isEmpty();
+        a.remove(key);
+        assertThat(b.read(key)).isEmpty();
+    }
+
+    private OutputStore outputs(Locks locks) throws InterruptedException {
+        return OutputStore.beside(records(locks)).orElseGet(() -> Assumptions.abort("this service stores no output"));
+    }
+
     private JobRecords records(Locks locks) throws InterruptedException {
         awaitReady(locks);
         JobRecords records = locks.jobRecords();

@@ -35,4 +35,13 @@ public final class JdbcSchema {
     public static String sql(String database) {
         return sql(database, Lease.DEFAULT);
     }
+
+    /**
+     * Returns the statement that creates the table in which agents store the output of their jobs. Other nodes don't need it.
+     *
+     * @throws IllegalArgumentException if there is no schema for that database
+     */
+    public static String jobOutput(String database) {
+        return Dialect.named(database).outputTable() + ";\n";
+    }
 }

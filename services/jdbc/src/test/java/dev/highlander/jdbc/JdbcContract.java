@@ -31,7 +31,8 @@ abstract class JdbcContract extends LocksContract {
             "highlander_server",
             "highlander_message",
             "highlander_note",
-            "highlander_job");
+            "highlander_job",
+            "highlander_output");
 
     abstract String url();
 
@@ -42,6 +43,7 @@ abstract class JdbcContract extends LocksContract {
             for (String each : JdbcSchema.sql(database, LEASE).strip().split(";\\s*", 0)) {
                 statement.execute(each);
             }
+            statement.execute(JdbcSchema.jobOutput(database).replace(";", ""));
             statement.execute(createUser);
             for (String table : TABLES) {
                 statement.execute("grant select, insert, update, delete on " + table + " to " + USER);

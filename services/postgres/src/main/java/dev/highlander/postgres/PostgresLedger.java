@@ -60,7 +60,7 @@ public final class PostgresLedger {
     public static List<String> tables(
             Namespace namespace, String schema, Lease longestLease, Collection<String> roles) {
         List<String> all = new ArrayList<>(schema(namespace, schema, longestLease, roles));
-        for (SideTables each : SideTables.values()) {
+        for (SideTables each : SideTables.OF_EVERY_LEDGER) {
             all.addAll(each.statements(schema, roles));
         }
         return all;
@@ -75,6 +75,17 @@ public final class PostgresLedger {
      */
     public static List<String> jobRecords(String schema, Collection<String> roles) {
         return SideTables.JOBS.statements(schema, roles);
+    }
+
+    /**
+     * Returns the statements that create the table in which agents store the output of their jobs. {@code highlander schema
+     * --job-output} prints them.
+     *
+     * @param schema an existing schema for the table; that of the ledger, if there is one
+     * @param roles the roles that may use the table, besides its owner
+     */
+    public static List<String> jobOutput(String schema, Collection<String> roles) {
+        return SideTables.OUTPUTS.statements(schema, roles);
     }
 
     /** Finds the schema that has the ledger of {@code namespace}; empty if there is no ledger. Blocks. */

@@ -19,6 +19,7 @@ class ArchitectureTest {
     private static final String PROTOCOL = TOP + ".internal.protocol";
     private static final String URL = TOP + ".internal.url";
     private static final String SESSION = TOP + ".internal.session";
+    private static final String JOB = TOP + ".internal.job";
     private static final String PROVIDER = TOP + ".internal.provider";
 
     private static final JavaClasses MODULE = new ClassFileImporter()
@@ -37,9 +38,10 @@ class ArchitectureTest {
 
     @Test
     void each_package_knows_only_the_packages_below_it() {
-        refuse(PROTOCOL, URL, SESSION, PROVIDER);
-        refuse(URL, SESSION, PROVIDER);
-        refuse(SESSION, PROVIDER);
+        refuse(PROTOCOL, URL, SESSION, JOB, PROVIDER);
+        refuse(URL, SESSION, JOB, PROVIDER);
+        refuse(SESSION, JOB, PROVIDER);
+        refuse(JOB, PROVIDER);
         refuse(TOP, PROVIDER);
     }
 
@@ -60,7 +62,7 @@ class ArchitectureTest {
     void internal_packages_use_only_values_and_the_socket_factory_of_the_released_types() {
         noClasses()
                 .that()
-                .resideInAnyPackage(PROTOCOL, URL, SESSION)
+                .resideInAnyPackage(PROTOCOL, URL, SESSION, JOB)
                 .should()
                 .dependOnClassesThat(resideInAPackage(TOP)
                         .and(DescribedPredicate.not(belongToAnyOf(LedgerTerm.class, WakeableSocketFactory.class))))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
@@ -12,6 +13,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
+import dev.highlander.spi.OutputStore;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +160,42 @@ final class JobTableTest {
                 .isEqualTo(Map.of(ID, "one"));
         assertThatThrownBy(() -> service.visitJobRecords(records -> records.replace(ID, "one", "")))
                 .hasMessageContaining("grant select, insert, update, delete");
+    }
+
+    @Test
+    void the_table_of_output_comes_with_the_first_write_and_lacks_the_grants_of_the_ledger() throws Exception {
+        mayCreateIn("public", "ops");
+        PostgresLocks locks = database.nodes.open(database.builder("a").ledger("ops"));
+        Nodes.awaitReady(locks);
+        database.execute("grant select on all tables in schema ops to public");
+        OutputStore outputs = OutputStore.beside(locks.jobRecords()).orElseThrow();
+        String rights = "select schemaname || ' ' || has_table_privilege('public', schemaname || '.' || tablename, 'select')"
+                + " from pg_tables where tablename = 'highlander_outputs'";
+
+        assertThat(locks.jobRecords().replace(ID, "", "one")).isTrue();
+        outputs.remove(Key.of("backup"));
+        outputs.retain(List.of());
+        assertThat(outputs.read(Key.of("backup"))).isEmpty();
+        assertThat(database.ask(rights)).isEmpty();
+
+        assertThat(outputs.replace(Key.of("backup"), "", "1-a", new byte[1])).isTrue();
+        assertThat(database.ask(rights)).containsExactly("ops false");
+    }
+
+    @Test
+    void output_expires_unless_it_is_retained() throws Exception {
+        mayCreateIn("public");
+        OutputStore outputs = OutputStore.beside(records(node())).orElseThrow();
+        assertThat(outputs.replace(Key.of("kept"), "", "1-a", new byte[1])).isTrue();
+        assertThat(outputs.replace(Key.of("removed"), "", "1-b", new byte[1])).isTrue();
+        String versions = "select version from highlander_outputs order by 1";
+
+        database.execute("update highlander_outputs set retained = retained - interval '29 days'");
+        outputs.retain(List.of(Key.of("kept")));
+        assertThat(database.ask(versions)).containsExactly("1-a", "1-b");
+        database.execute("update highlander_outputs set retained = retained - interval '2 days'");
+        outputs.retain(List.of());
+        assertThat(database.ask(versions)).containsExactly("1-a");
     }
 
     private void remedy(JobRecords records, String what) throws SQLException {

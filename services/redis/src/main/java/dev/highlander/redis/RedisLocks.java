@@ -2,6 +2,7 @@ package dev.highlander.redis;
 
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
+import dev.highlander.redis.internal.RedisOutputs;
 import dev.highlander.redis.internal.RedisProvider;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
@@ -37,5 +38,10 @@ public final class RedisLocks {
     /** The least rights of an ACL user, as {@code ACL SETUSER} takes them. */
     public static String rights() {
         return RedisProvider.RIGHTS;
+    }
+
+    /** The further rights that an agent needs to store the output of its jobs. */
+    public static String outputRights() {
+        return RedisOutputs.WRITER;
     }
 }

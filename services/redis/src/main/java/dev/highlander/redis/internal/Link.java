@@ -65,7 +65,11 @@ final class Link implements AutoCloseable {
 
     /** Returns a {@code Long}, a {@code byte[]} or a {@code List}. A reply without a value is an empty list. */
     Object call(Command command, List<String> arguments) {
-        jedis.sendCommand(command, arguments.toArray(String[]::new));
+        return call(command, arguments.stream().map(Link::bytes).toArray(byte[][]::new));
+    }
+
+    Object call(Command command, byte[]... arguments) {
+        jedis.sendCommand(command, arguments);
         Object reply = jedis.getOne();
         return reply == null ? List.of() : reply;
     }
@@ -73,6 +77,10 @@ final class Link implements AutoCloseable {
     /** Waits for the next message of a subscription. */
     void awaitMessage() {
         jedis.getUnflushedObject();
+    }
+
+    static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     static String text(Object reply) {

@@ -18,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisNoScriptException;
 
@@ -87,6 +88,28 @@ final class Primary implements AutoCloseable {
                 return reply;
             });
         });
+    }
+
+    /**
+     * Sends a command about stored output. No lock depends on it, so it needs no majority, and an error in the reply leaves the
+     * connection open.
+     */
+    Object aboutOutput(Command command, byte[]... arguments) {
+        long deadline = deadline();
+        Object answer = inTurn(deadline, () -> {
+            Link link = connected(deadline);
+            return within(link, deadline, () -> {
+                try {
+                    return link.call(command, arguments);
+                } catch (JedisDataException refused) {
+                    return refused;
+                }
+            });
+        });
+        if (answer instanceof JedisDataException refused) {
+            throw problems.ofOutput(String.valueOf(refused.getMessage()), command == Command.GET);
+        }
+        return answer;
     }
 
     private Reply run(Link link, String shelf, String request, List<String> arguments) {

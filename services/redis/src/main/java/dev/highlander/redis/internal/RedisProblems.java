@@ -11,6 +11,7 @@ import redis.clients.jedis.exceptions.JedisException;
 /** Turns the failures of requests into problems with a remedy. */
 final class RedisProblems {
     private static final String TRIES_AGAIN = "Highlander keeps trying.";
+    private static final String NO_RIGHT = "(?s)(NOPERM|ERR ACL|ERR The user executing).*";
 
     private final RedisUrl url;
 
@@ -70,7 +71,7 @@ final class RedisProblems {
                     who + " has refused the log-in.",
                     isSentinel ? "Correct sentinel-user and sentinel-password." : "Correct the user and the password.");
         }
-        if (error.matches("(?s)(NOPERM|ERR ACL|ERR The user executing).*")) {
+        if (error.matches(NO_RIGHT)) {
             return refusal(
                     "NO_RIGHT",
                     said,
@@ -96,6 +97,21 @@ final class RedisProblems {
                         "REFUSED",
                         said,
                         "Check the server's log, and the URL: Sentinels need redis-sentinel://, and servers need redis://.");
+    }
+
+    StoreException ofOutput(String error, boolean isRead) {
+        if (error.matches(NO_RIGHT)) {
+            return refusal(
+                    "OUTPUT_DENIED",
+                    url + " does not let this user " + (isRead ? "read" : "store") + " the output of jobs.",
+                    "Give the user these rights: " + (isRead ? RedisOutputs.READER : RedisOutputs.WRITER) + ".");
+        }
+        return error.startsWith("OOM")
+                ? refusal(
+                        "OUT_OF_MEMORY",
+                        url + " has too little free memory for the output of jobs.",
+                        "Free some memory there, or raise its maxmemory.")
+                : answered(url.toString(), error, false);
     }
 
     private StoreException cluster() {

@@ -1,6 +1,8 @@
 package dev.highlander.redis.internal;
 
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.OutputStore;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
 import dev.highlander.store.spi.Store;
@@ -87,6 +89,11 @@ final class RedisStore implements Store {
         } finally {
             news.release();
         }
+    }
+
+    @Override
+    public Optional<OutputStore> outputs(Namespace namespace) {
+        return Optional.of(new RedisOutputs(primary, namespace));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.highlander.store.spi;
 
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.OutputStore;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,6 +50,11 @@ public interface Store extends AutoCloseable {
 
         /** Applies changes, all at once. */
         void changed(List<Item> items, List<String> deleted);
+    }
+
+    /** The place for the output of an agent's jobs, which needs rights of its own. Empty by default. Returns at once. */
+    default Optional<OutputStore> outputs(Namespace namespace) {
+        return Optional.empty();
     }
 
     /** Something that an operator should fix, although the store works. Returns at once. */

@@ -9,10 +9,13 @@ import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.jdbc.internal.sql.TablePlace;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.NoteBoard;
+import dev.highlander.spi.OutputStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +25,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** The records of jobs in the table {@code highlander_job}. Callers take turns on one {@link JobLink}. */
-public final class TableJobRecords implements JobRecords, AutoCloseable {
+/** The records of jobs in the table {@code highlander_job}, and their output. Callers take turns on one {@link JobLink}. */
+public final class TableJobRecords implements JobRecords, OutputStore.Source, AutoCloseable {
     /** A firewall may drop an idle connection in silence, so the first attempt gives up early. */
     private static final Duration FIRST_LIMIT = Duration.ofSeconds(5);
 
@@ -97,6 +100,38 @@ public final class TableJobRecords implements JobRecords, AutoCloseable {
     public boolean replace(String id, String expected, String text) {
         NoteBoard.check(id, text);
         return call(table -> table.replace(id, expected, text), written -> written);
+    }
+
+    @Override
+    public Optional<OutputStore> outputs() {
+        return Optional.of(new Outputs());
+    }
+
+    private final class Outputs implements OutputStore {
+        @Override
+        public String version(Key key) {
+            return call(table -> table.outputs().version(key), any -> true);
+        }
+
+        @Override
+        public boolean replace(Key key, String expected, String version, byte[] content) {
+            return call(table -> table.outputs().replace(key, expected, version, content, Instant.now()), any -> true);
+        }
+
+        @Override
+        public Optional<byte[]> read(Key key) {
+            return call(table -> table.outputs().read(key), any -> true);
+        }
+
+        @Override
+        public void remove(Key key) {
+            var unused = call(table -> table.outputs().remove(key), any -> true);
+        }
+
+        @Override
+        public void retain(Collection<Key> keys) {
+            var unused = call(table -> table.outputs().retain(keys, Instant.now()), any -> true);
+        }
     }
 
     private <T> T call(Work<T> work, Predicate<T> isCertainAfterFailure) {

@@ -309,6 +309,22 @@ public enum Dialect {
         return textTable(JobTable.NAME, "job_id");
     }
 
+    /** Only an agent creates this table, so it is not part of {@link #schema}. */
+    public final String outputTable() {
+        String bytes = switch (this) {
+            case POSTGRES -> "bytea";
+            case MYSQL, MARIADB -> "mediumblob";
+            case SQL_SERVER -> "varbinary(max)";
+            case ORACLE -> "blob";
+            case H2, HSQLDB -> "varbinary(100000)";
+        };
+        return "create table " + OutputTable.NAME + " (\n"
+                + "  key_id " + textType() + "(64) not null primary key,\n"
+                + "  version_kept " + textType() + "(40) not null,\n"
+                + "  retained_ms " + numberType() + " not null,\n"
+                + "  bytes_kept " + bytes + " not null\n" + tableEnd();
+    }
+
     final String announcementTable() {
         return "create table " + AnnouncementTable.NAME + " (\n"
                 + "  key_id " + textType() + "(64) not null primary key,\n"

@@ -14,19 +14,26 @@ import java.util.Optional;
 public final class JobTable {
     static final String NAME = "highlander_job";
 
-    private static final String WRITER = "select, insert, update, delete";
+    static final String WRITER = "select, insert, update, delete";
     private static final int ATTEMPTS = 5;
 
     private final Statements statements;
     private final TextTable texts;
+    private final OutputTable outputs;
 
-    private interface Work<T> {
+    interface Work<T> {
         T run() throws SQLException, RefusedException;
     }
 
     public JobTable(Connection connection, TablePlace place, Namespace namespace) throws SQLException {
         this.statements = Statements.at(connection, place);
         this.texts = new TextTable(statements, NAME, "job_id", KeyId.of(namespace));
+        this.outputs = new OutputTable(statements, namespace);
+    }
+
+    /** The table of output, on the same connection. */
+    public OutputTable outputs() {
+        return outputs;
     }
 
     /** A URL with several hosts may lead to another server than the node's first connection. */

@@ -35,7 +35,7 @@ public final class Problems {
 
     /** Whether the connection can be used further. */
     public static boolean keepsConnection(Problem problem) {
-        return Set.of("LOCKED", "NOTES_DENIED", "JOBS_DENIED").contains(problem.code());
+        return Set.of("LOCKED", "NOTES_DENIED", "JOBS_DENIED", "OUTPUT_DENIED").contains(problem.code());
     }
 
     /**
@@ -194,6 +194,21 @@ public final class Problems {
                 "The table highlander_job, for the records of jobs, is missing or the user " + user
                         + " may not use it: " + text(e) + ".",
                 "Execute \"" + sql + "\".");
+    }
+
+    static Problem outputDenied(String user, SQLException e, String sql) {
+        return new Problem(
+                "OUTPUT_DENIED",
+                "The table highlander_output, for the output of jobs, is missing or the user " + user
+                        + " may not use it: " + text(e) + ".",
+                "Execute \"" + sql + "\".");
+    }
+
+    static Problem outputLocked(SQLException e) {
+        return new Problem(
+                "LOCKED",
+                "Another transaction locks the table highlander_output: " + text(e) + ".",
+                "Commit or end that transaction, or find out why statements stall.");
     }
 
     static Problem announcementsDenied(String user, SQLException e, String sql) {

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -255,6 +256,8 @@ public final class Statements {
             for (int i = 0; i < sql.values().size(); i++) {
                 if (sql.values().get(i) instanceof Long number) {
                     statement.setLong(i + 1, number);
+                } else if (sql.values().get(i) instanceof byte[] bytes) {
+                    statement.setBytes(i + 1, bytes);
                 } else {
                     statement.setString(i + 1, sql.values().get(i).toString());
                 }
@@ -292,6 +295,9 @@ public final class Statements {
 
     /** Writes an SQL literal that means the same with every setting of {@code standard_conforming_strings}. */
     private static String literal(Object value) {
+        if (value instanceof byte[] bytes) {
+            return "decode('" + HexFormat.of().formatHex(bytes) + "', 'hex')";
+        }
         return value instanceof Long
                 ? value.toString()
                 : "E'" + value.toString().replace("\\", "\\\\").replace("'", "''") + "'";

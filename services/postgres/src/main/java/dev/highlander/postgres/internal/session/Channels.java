@@ -18,7 +18,7 @@ public final class Channels {
     }
 
     /** Sixteen hexadecimal digits that stand for the namespace. */
-    static String hash(Namespace namespace) {
+    public static String hash(Namespace namespace) {
         return LockId.of(NODES, namespace).wire();
     }
 

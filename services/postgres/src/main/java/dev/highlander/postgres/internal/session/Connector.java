@@ -47,7 +47,7 @@ public interface Connector {
         }
 
         /** Closes the socket without telling the server. */
-        void abort() {
+        public void abort() {
             try {
                 connection.abort(Runnable::run);
             } catch (SQLException | RuntimeException e) {

@@ -178,12 +178,12 @@ public final class PostgresSession implements Runnable {
     }
 
     /** A number that changes with each new session. */
-    long generation() {
+    public long generation() {
         return connectedAt;
     }
 
     /** Waits until a first session has been admitted, but at most {@code millis}. */
-    void awaitAdmission(long millis) {
+    public void awaitAdmission(long millis) {
         try {
             boolean unused = firstAdmission.await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

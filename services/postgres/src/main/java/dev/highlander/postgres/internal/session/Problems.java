@@ -370,7 +370,7 @@ public final class Problems {
     }
 
     /** Whether a statement names a table or a schema that does not exist. */
-    static boolean isOfMissingTable(SQLException e) {
+    public static boolean isOfMissingTable(SQLException e) {
         return List.of("42P01", "3F000").contains(String.valueOf(e.getSQLState()));
     }
 
@@ -463,7 +463,7 @@ public final class Problems {
         return SECRET.matcher(said).replaceFirst("$1***.");
     }
 
-    static String message(SQLException e) {
+    public static String message(SQLException e) {
         String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         String line = message.lines().findFirst().orElse(message).strip();
         if (line.regionMatches(true, 0, "fatal: ", 0, 7) || line.regionMatches(true, 0, "error: ", 0, 7)) {

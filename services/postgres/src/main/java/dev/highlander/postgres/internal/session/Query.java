@@ -38,7 +38,7 @@ public final class Query {
     /**
      * Like {@link #within}, and the commit waits for the disk and the synchronous standbys, whatever the role's settings say.
      */
-    static String durable(long lockMillis, String sql) {
+    public static String durable(long lockMillis, String sql) {
         return limit(lockMillis) + ", pg_catalog.set_config('synchronous_commit', 'on', true),"
                 + " pg_catalog.set_config('client_min_messages', 'warning', true);\n" + sql;
     }

@@ -5,7 +5,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The tables beside a ledger, which serve all namespaces of its schema.
@@ -47,7 +50,18 @@ public enum SideTables {
                 id uuid not null,
                 record text not null,
                 primary key (namespace, id)
+            """),
+    OUTPUTS("highlander_outputs", "The last output of each job of a Highlander agent. It may hold secrets.", """
+                namespace text not null, -- its hash
+                id uuid not null,
+                version text not null,
+                retained timestamptz not null,
+                content bytea not null,
+                primary key (namespace, id)
             """);
+
+    /** The tables that come with a ledger, and get its grants. Only an agent creates {@link #OUTPUTS}. */
+    public static final Set<SideTables> OF_EVERY_LEDGER = Collections.unmodifiableSet(EnumSet.range(RUNS, JOBS));
 
     /** Two sessions that create a table at once would disturb each other. */
     private static final String ALONE = "pg_advisory_xact_lock(" + Channels.nodes(Namespace.DEFAULT) + ", 0)";
@@ -116,7 +130,7 @@ public enum SideTables {
     }
 
     /** Finds the tables of this name in all schemas, the oldest first. */
-    List<TableAccess> everywhere(Connection connection) throws SQLException {
+    public List<TableAccess> everywhere(Connection connection) throws SQLException {
         List<TableAccess> all = new ArrayList<>();
         for (String schema : Query.texts(connection, EVERYWHERE, table)) {
             all.add(TableAccess.of(connection, in(schema)));
@@ -125,18 +139,25 @@ public enum SideTables {
     }
 
     /** Creates this table without a ledger, unless another node has just created it in any schema. */
-    void createOnly(Connection connection, String schema, long lockMillis) throws SQLException {
+    public void createOnly(Connection connection, String schema, long lockMillis) throws SQLException {
         String block = "do $highlander$ begin perform " + ALONE + "; if not exists ("
                 + EVERYWHERE.replace("?", "'" + table + "'") + ") then "
                 + String.join("; ", statements(schema, List.of())) + "; end if; end $highlander$";
         Query.together(connection, lockMillis, List.of(block));
     }
 
+    /** Creates this table beside a ledger, but without the ledger's grants. */
+    public void createWithoutGrants(Connection connection, String schema, long lockMillis) throws SQLException {
+        List<String> all = new ArrayList<>(List.of("select " + ALONE));
+        all.addAll(statements(schema, List.of()));
+        Query.together(connection, lockMillis, all);
+    }
+
     /**
      * Creates all missing tables, with the owner and the grants of {@code ledger}. Does nothing if this role may not create
      * tables in that schema.
      */
-    static void complete(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
+    public static void complete(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
         String schema = ledger.schema();
         String names = "{" + RUNS.table + "," + NOTES.table + "," + TICKS.table + "," + JOBS.table + "}";
         List<String> missing = Query.texts(connection, MISSING, names, schema, TICKS.table);
@@ -145,7 +166,7 @@ public enum SideTables {
         }
         List<String> all = new ArrayList<>();
         all.add("select " + ALONE);
-        for (SideTables each : values()) {
+        for (SideTables each : OF_EVERY_LEDGER) {
             if (missing.contains(each.table)) {
                 all.addAll(each.statements(schema, List.of()));
                 for (String sql : List.of(GRANTS, OWNER)) {

@@ -200,7 +200,7 @@ public final class Sql {
             + " and c.relpersistence <> 't' order by array_position(current_schemas(false), n.nspname), n.nspname";
 
     /** The first schema of the search path in which this role may create tables. */
-    static final String FIRST_SCHEMA = "select s from unnest(current_schemas(false)) with ordinality as x(s, i)"
+    public static final String FIRST_SCHEMA = "select s from unnest(current_schemas(false)) with ordinality as x(s, i)"
             + " where s <> 'pg_catalog' and has_schema_privilege(s, 'CREATE') order by i limit 1";
 
     // Holders of keys.

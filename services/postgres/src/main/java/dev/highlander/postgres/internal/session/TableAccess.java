@@ -56,16 +56,16 @@ public record TableAccess(
         return oid != 0;
     }
 
-    boolean mayRead() {
+    public boolean mayRead() {
         return selects && !filtered;
     }
 
-    boolean mayWrite() {
+    public boolean mayWrite() {
         return mayRead() && writes;
     }
 
     /** Whether this role can see a row with that value in the column {@code namespace}. */
-    boolean hasRowsOf(Connection connection, String namespace, long lockMillis) throws SQLException, RefusedException {
+    public boolean hasRowsOf(Connection connection, String namespace, long lockMillis) throws SQLException, RefusedException {
         String sql = Query.within(lockMillis, "select '' from " + table.sql() + " where namespace = ? limit 1");
         try {
             return mayRead() && !Query.texts(connection, sql, namespace).isEmpty();
@@ -81,7 +81,7 @@ public record TableAccess(
     }
 
     /** The problem of a role that lacks {@code privileges}, which are {@link #READ} or {@link #WRITE}. */
-    Problem denied(String privileges) {
+    public Problem denied(String privileges) {
         String to = " to " + LedgerTable.quoted(role);
         return filtered
                 ? new Problem(
@@ -119,7 +119,7 @@ public record TableAccess(
     }
 
     /** Like the other method, with the rights that the role has now. */
-    static RefusedException explain(Connection connection, LedgerTable table, SQLException e, String privileges)
+    public static RefusedException explain(Connection connection, LedgerTable table, SQLException e, String privileges)
             throws SQLException {
         if (Problems.isOfConnection(e)) {
             throw e;

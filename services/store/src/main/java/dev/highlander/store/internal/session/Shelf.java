@@ -4,6 +4,7 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.NoteBoard;
+import dev.highlander.spi.OutputStore;
 import dev.highlander.store.internal.protocol.RecordNames;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
@@ -17,18 +18,20 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The notes of a namespace, or the records of its jobs: one text in each record. No view follows them. */
-public final class Shelf implements JobRecords {
+public final class Shelf implements JobRecords, OutputStore.Source {
     private static final String TEXT = "text";
     /** Beyond this number, one list is cheaper than single reads. */
     private static final int MOST_SINGLE_READS = 3;
 
     private final Supplier<Store> store;
+    private final Namespace namespace;
     private final String name;
     private final String prefix;
     private final Time time;
 
     private Shelf(Supplier<Store> store, String kind, Namespace namespace, Time time) {
         this.store = store;
+        this.namespace = namespace;
         this.name = kind + "-" + RecordNames.hash(namespace.name()).substring(0, 16);
         this.prefix = "highlander-" + name + "-";
         this.time = time;
@@ -80,6 +83,11 @@ public final class Shelf implements JobRecords {
         NoteBoard.check(id, text);
         Optional<Item> old = store.get().read(name, prefix + id);
         return old.map(Shelf::textOf).orElse("").equals(expected) && write(id, old, text);
+    }
+
+    @Override
+    public Optional<OutputStore> outputs() {
+        return store.get().outputs(namespace);
     }
 
     /** Writes a text over any other. */

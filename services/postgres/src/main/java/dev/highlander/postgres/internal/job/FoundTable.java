@@ -1,27 +1,32 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.job;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.LedgerAdmission;
+import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.Problems;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.RefusedException;
+import dev.highlander.postgres.internal.session.SideTables;
+import dev.highlander.postgres.internal.session.Sql;
+import dev.highlander.postgres.internal.session.TableAccess;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one namespace in the table {@code highlander_jobs}. Used by one thread.
+ * Finds the table of job records or of output, and creates it if it is missing. Used by one thread.
  *
  * <p>The table is beside the ledger. Without a ledger it may be in any schema, and a node creates it only if no schema has one.
  * So nodes with different search paths find the same table.
  */
-final class JobTable {
-    private static final String OF_RECORD = " where namespace = ? and id = ?::uuid and record = ?";
-
+final class FoundTable {
+    private final SideTables kind;
     private final Namespace namespace;
     private final String hash;
     private final boolean visitor;
@@ -29,7 +34,7 @@ final class JobTable {
     private final long lockMillis;
     private @Nullable TableAccess found;
 
-    private interface Use<T> {
+    interface Use<T> {
         T of(String table) throws SQLException;
     }
 
@@ -41,7 +46,8 @@ final class JobTable {
         VISITOR
     }
 
-    JobTable(Namespace namespace, User user, long lockMillis) {
+    FoundTable(SideTables kind, Namespace namespace, User user, long lockMillis) {
+        this.kind = kind;
         this.namespace = namespace;
         this.hash = Channels.hash(namespace);
         this.visitor = user == User.VISITOR;
@@ -58,7 +64,7 @@ final class JobTable {
         if (ledger == null && needsLedger) {
             throw new RefusedException(new Problem(
                     "LEDGER_MISSING",
-                    "There is no ledger yet, so the place for the records of jobs is unknown.",
+                    "There is no ledger yet, so the place for " + content() + " is unknown.",
                     "See the log for the reason why this node has not connected."));
         }
         TableAccess access = find(connection, ledger);
@@ -84,6 +90,15 @@ final class JobTable {
         return Optional.empty();
     }
 
+    /** Whether the table exists. This creates none. */
+    boolean exists(Connection connection) throws SQLException, RefusedException {
+        return find(connection, LedgerAdmission.only(connection, namespace)).exists();
+    }
+
+    private String content() {
+        return kind == SideTables.JOBS ? "the records of jobs" : "the output of jobs";
+    }
+
     private boolean isUsable(TableAccess access) {
         return visitor ? access.mayRead() : access.mayWrite();
     }
@@ -92,9 +107,9 @@ final class JobTable {
     private TableAccess find(Connection connection, LedgerAdmission.@Nullable Found ledger)
             throws SQLException, RefusedException {
         if (ledger != null) {
-            return TableAccess.of(connection, SideTables.JOBS.in(ledger.table().schema()));
+            return TableAccess.of(connection, kind.in(ledger.table().schema()));
         }
-        List<TableAccess> all = SideTables.JOBS.everywhere(connection);
+        List<TableAccess> all = kind.everywhere(connection);
         List<TableAccess> usable = new ArrayList<>();
         for (TableAccess each : all) {
             if (all.size() > 1 && each.hasRowsOf(connection, hash, lockMillis)) {
@@ -108,70 +123,33 @@ final class JobTable {
             return usable.isEmpty() ? all.get(0) : usable.get(0);
         }
         String first = Query.one(connection, Sql.FIRST_SCHEMA);
-        return TableAccess.of(connection, SideTables.JOBS.in(first == null ? "public" : first));
+        return TableAccess.of(connection, kind.in(first == null ? "public" : first));
     }
 
     private void create(Connection connection, LedgerTable table, LedgerAdmission.@Nullable Found ledger)
             throws SQLException {
         if (ledger == null) {
-            SideTables.JOBS.createOnly(connection, table.schema(), lockMillis);
+            kind.createOnly(connection, table.schema(), lockMillis);
+        } else if (kind == SideTables.OUTPUTS) {
+            kind.createWithoutGrants(connection, table.schema(), lockMillis);
         } else {
             SideTables.complete(connection, ledger.table(), lockMillis);
         }
     }
 
     private Problem missing(TableAccess access, String why) {
-        String what = "There is no table " + access.table() + " for the records of jobs" + why;
+        String what = "There is no table " + access.table() + " for " + content() + why;
         if (visitor) {
             return new Problem(
                     "JOBS_NOT_STORED", what, "Give the nodes a ledger, or the setting job-records (--job-records).");
         }
-        String sql = String.join("; ", SideTables.JOBS.statements(access.table().schema(), List.of(access.role())));
+        String sql = String.join("; ", kind.statements(access.table().schema(), List.of(access.role())));
         return new Problem(
-                "JOBS_MISSING", what, "Let an administrator execute: " + sql.replaceAll("( -- .*)?\n *", " ") + ".");
-    }
-
-    /** {@code ids} is null for all records. */
-    Map<String, String> read(Connection connection, @Nullable Collection<String> ids)
-            throws SQLException, RefusedException {
-        List<String> parameters = ids == null ? List.of(hash) : List.of(hash, "{" + String.join(",", ids) + "}");
-        return use(connection, TableAccess.READ, table -> {
-            String sql = "select id::text, record from " + table + " where namespace = ?"
-                    + (ids == null ? "" : " and id = any (?::uuid[])");
-            Map<String, String> records = new HashMap<>();
-            Query.all(
-                            connection,
-                            Query.within(lockMillis, sql),
-                            parameters,
-                            row -> Map.entry(row.getString(1), row.getString(2)))
-                    .forEach(each -> records.put(each.getKey(), each.getValue()));
-            return records;
-        });
-    }
-
-    boolean replace(Connection connection, String id, String expected, String text)
-            throws SQLException, RefusedException {
-        if (expected.isEmpty() && text.isEmpty()) {
-            return read(connection, List.of(id)).isEmpty();
-        }
-        return use(connection, TableAccess.WRITE, table -> {
-            if (text.isEmpty()) {
-                return write(connection, "delete from " + table + OF_RECORD, hash, id, expected);
-            }
-            if (expected.isEmpty()) {
-                String insert = "insert into " + table + " (namespace, id, record) values (?, ?::uuid, ?)";
-                return write(connection, insert + " on conflict (namespace, id) do nothing", hash, id, text);
-            }
-            return write(connection, "update " + table + " set record = ?" + OF_RECORD, text, hash, id, expected);
-        });
-    }
-
-    private boolean write(Connection connection, String sql, Object... parameters) throws SQLException {
-        return Query.durably(connection, lockMillis, sql, parameters) > 0;
+                kind + "_MISSING", what, "Let an administrator execute: " + sql.replaceAll("( -- .*)?\n *", " ") + ".");
     }
 
     /** Looks for the table again if it is gone. */
-    private <T> T use(Connection connection, String privileges, Use<T> use) throws SQLException, RefusedException {
+    <T> T use(Connection connection, String privileges, Use<T> use) throws SQLException, RefusedException {
         for (boolean fresh = found == null; ; fresh = true) {
             TableAccess access = fresh ? lookUp(connection) : Objects.requireNonNull(found);
             try {

@@ -1,12 +1,17 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.job;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.internal.session.JobTable.User;
+import dev.highlander.postgres.internal.job.FoundTable.User;
+import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.PostgresSession;
+import dev.highlander.postgres.internal.session.RefusedException;
+import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.spi.NoteBoard;
+import dev.highlander.spi.OutputStore;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,14 +21,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The records of jobs in Postgres: {@link JobTable} and {@link TickTable}, on one {@link JobConnection}. */
-public final class PostgresJobRecords implements JobRecords, AutoCloseable {
+/** The records of jobs in Postgres: {@link JobTable}, {@link TickTable} and {@link OutputTable}, on one {@link JobConnection}. */
+public final class PostgresJobRecords implements JobRecords, OutputStore.Source, AutoCloseable {
     private static final String NAME = "highlander-jobs";
     /** A visitor has no lease. This one gives it the time limits of other visits. */
     private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
 
     private final JobConnection connection;
     private final JobTable jobs;
+    private final OutputTable outputs;
     private final @Nullable TickTable ticks;
     private final Time time;
     /** The session that creates the ledger, if this node keeps one. */
@@ -33,10 +39,9 @@ public final class PostgresJobRecords implements JobRecords, AutoCloseable {
     public PostgresJobRecords(Connector connector, SessionSettings settings, Time time, PostgresSession session) {
         this.connection = new JobConnection(
                 connector, NAME + " " + settings.node().name(), settings.lease(), session::generation);
-        this.jobs = new JobTable(
-                settings.namespace(),
-                settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE,
-                connection.lockMillis());
+        User user = settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE;
+        this.jobs = new JobTable(settings.namespace(), user, connection.lockMillis());
+        this.outputs = new OutputTable(connection, settings.namespace(), user);
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
         this.keeper = settings.keepsLedger() ? session : null;
@@ -46,6 +51,7 @@ public final class PostgresJobRecords implements JobRecords, AutoCloseable {
     public PostgresJobRecords(Connector connector, Namespace namespace) {
         this.connection = new JobConnection(connector, NAME, OF_VISITOR, () -> 0);
         this.jobs = new JobTable(namespace, User.VISITOR, connection.lockMillis());
+        this.outputs = new OutputTable(connection, namespace, User.VISITOR);
         this.ticks = null;
         this.time = Time.system();
         this.keeper = null;
@@ -92,6 +98,11 @@ public final class PostgresJobRecords implements JobRecords, AutoCloseable {
     public boolean beginFormerTick(Key key, String schedule, long token, Instant tick) {
         TickTable table = ticks;
         return table == null || ask((on, again) -> certain(table.begin(on, key, schedule, token, tick), again));
+    }
+
+    @Override
+    public Optional<OutputStore> outputs() {
+        return Optional.of(outputs);
     }
 
     /** A repeated write that changes nothing may have met the effect of its own first attempt. */

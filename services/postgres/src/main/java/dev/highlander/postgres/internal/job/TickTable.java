@@ -1,7 +1,16 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.job;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
+import dev.highlander.postgres.internal.session.LedgerAdmission;
+import dev.highlander.postgres.internal.session.LedgerSchema;
+import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.Problems;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.RefusedException;
+import dev.highlander.postgres.internal.session.SessionSettings;
+import dev.highlander.postgres.internal.session.SideTables;
+import dev.highlander.postgres.internal.session.TableAccess;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -1,10 +1,15 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.job;
 
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.postgres.internal.protocol.LogInLimit;
+import dev.highlander.postgres.internal.session.Admission;
+import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.Problems;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.url.ServerSettings;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,0 +1,130 @@
+package dev.highlander.jdbc.internal.sql;
+
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.OutputStore;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** The statements of an {@link OutputStore}, for the table {@code highlander_output}. */
+public final class OutputTable {
+    static final String NAME = "highlander_output";
+    /** Oracle takes 1000 values in a list. */
+    private static final int BATCH = 1000;
+
+    private final Statements statements;
+    private final Namespace namespace;
+
+    OutputTable(Statements statements, Namespace namespace) {
+        this.statements = statements;
+        this.namespace = namespace;
+    }
+
+    public String version(Key key) throws SQLException, RefusedException {
+        Sql sql = Sql.of("select version_kept from highlander_output where key_id = ?", id(key));
+        return creating(() -> statements.query(sql, row -> row.getString(1))).stream()
+                .findFirst()
+                .orElse("");
+    }
+
+    public boolean replace(Key key, String expected, String version, byte[] content, Instant now)
+            throws SQLException, RefusedException {
+        String insert = "insert into highlander_output (version_kept, retained_ms, bytes_kept, key_id) values (?, ?, ?, ?)";
+        String update = "update highlander_output set version_kept = ?, retained_ms = ?, bytes_kept = ?"
+                + " where key_id = ? and version_kept = ?";
+        Sql sql = expected.isEmpty()
+                ? Sql.of(insert, version, now.toEpochMilli(), content, id(key))
+                : Sql.of(update, version, now.toEpochMilli(), content, id(key), expected);
+        try {
+            return creating(() -> statements.update(sql)) > 0;
+        } catch (SQLException e) {
+            if (Errors.isDuplicate(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    public Optional<byte[]> read(Key key) throws SQLException, RefusedException {
+        Sql sql = Sql.of("select bytes_kept from highlander_output where key_id = ?", id(key));
+        return unlessMissing("select", () -> statements.query(sql, row -> row.getBytes(1)))
+                .flatMap(rows -> rows.stream().findFirst());
+    }
+
+    /** Returns the number of deleted rows. */
+    public long remove(Key key) throws SQLException, RefusedException {
+        return delete(Sql.of("delete from highlander_output where key_id = ?", id(key)));
+    }
+
+    /** Returns the number of deleted rows. */
+    public long retain(Collection<Key> keys, Instant now) throws SQLException, RefusedException {
+        List<String> ids = keys.stream().map(this::id).toList();
+        for (int from = 0; from < ids.size(); from += BATCH) {
+            List<Object> values = new ArrayList<>(ids.subList(from, Math.min(ids.size(), from + BATCH)));
+            String update = "update highlander_output set retained_ms = ? where key_id in ("
+                    + String.join(", ", Collections.nCopies(values.size(), "?")) + ")";
+            values.add(0, now.toEpochMilli());
+            var unused = creating(() -> statements.update(new Sql(update, values)));
+        }
+        long oldest = now.minus(OutputStore.RETENTION).toEpochMilli();
+        return delete(Sql.of("delete from highlander_output where retained_ms < ?", oldest));
+    }
+
+    private long delete(Sql sql) throws SQLException, RefusedException {
+        return unlessMissing(JobTable.WRITER, () -> statements.update(sql)).orElse(0L);
+    }
+
+    private String id(Key key) {
+        return KeyId.of(key, namespace);
+    }
+
+    /** Creates the table if {@code work} is refused, and tries again. */
+    private <T> T creating(JobTable.Work<T> work) throws SQLException, RefusedException {
+        try {
+            try {
+                return work.run();
+            } catch (SQLException e) {
+                if (!Errors.isMissingTable(e) && !Errors.mayBeMissingTable(e)) {
+                    throw e;
+                }
+                statements.tryToExecute(statements.dialect().outputTable());
+                return work.run();
+            }
+        } catch (SQLException e) {
+            throw explained(e, JobTable.WRITER);
+        }
+    }
+
+    private <T> Optional<T> unlessMissing(String privileges, JobTable.Work<T> work)
+            throws SQLException, RefusedException {
+        try {
+            return Optional.of(work.run());
+        } catch (SQLException e) {
+            // HSQLDB is in the memory of this process, so its user is hardly ever denied.
+            if (Errors.isMissingTable(e) || (statements.dialect() == Dialect.HSQLDB && Errors.mayBeMissingTable(e))) {
+                return Optional.empty();
+            }
+            throw explained(e, privileges);
+        }
+    }
+
+    /** Throws {@code e} itself unless it is about this table. */
+    private RefusedException explained(SQLException e, String privileges) throws SQLException {
+        if (Errors.meaningOf(e) == Errors.Meaning.LOCKED || e instanceof SQLTimeoutException) {
+            return new RefusedException(Problems.outputLocked(e), e);
+        }
+        if (!Errors.isRefused(e)) {
+            throw e;
+        }
+        String remedy =
+                statements.remedy(e, privileges, NAME, statements.dialect().outputTable());
+        return new RefusedException(Problems.outputDenied(statements.user(), e, remedy), e);
+    }
+}
