@@ -1,21 +1,26 @@
 package dev.highlander.cli;
 
 import dev.highlander.cli.agent.OutputFiles;
-import dev.highlander.cli.agent.OutputFiles.Kept;
+import dev.highlander.cli.agent.OutputFolder;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.log.Terminal;
+import dev.highlander.cli.place.LastOutput;
 import dev.highlander.cli.place.Place;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
-import java.io.IOException;
+import dev.highlander.lock.LocksUnavailableException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,14 +31,15 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "highlander logs KEY [--locks URL] [OPTIONS]%n",
         header = "Prints the end of the output of an agent's job.",
         description = {
-            "An agent keeps the last 64 kB of each job's last start in a file on its machine. If the job has last run on"
-                    + " another machine, this command names that machine. Only the agent's user and root can read the files.%n",
+            "An agent keeps the last 64 kB of each job's last start. Postgres, SQL tables and Redis store it for all"
+                    + " machines, under a right of its own. It is also in a file on the job's machine, which only the"
+                    + " agent's user and root can read. If neither has the output, this command names that machine.%n",
         },
         exitCodeList = {
             "0:the output is on standard output",
             "1:the output is on another machine, or was not kept",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked",
+            "69:the lock service can't be asked, or does not let this role read output",
             "70:a bug in highlander",
         },
         footer = {"  highlander logs backup"})
@@ -44,10 +50,16 @@ final class LogsCommand extends PlaceCommand {
     @Mixin
     private final OutputFiles outputs = new OutputFiles();
 
-    /** The latest start that the lock service knows of. */
-    private record Start(String node, OptionalLong token) {
-        boolean isLaterThan(Kept output) {
-            return token.isPresent() ? token.getAsLong() > output.token() : !node.equals(output.node());
+    /** The latest start that the lock service knows of. Only a scheduled run has a time, by the clock of its node. */
+    private record Start(String node, OptionalLong token, Optional<Instant> began) {
+        boolean isOfTermOf(LastOutput output) {
+            return token.isPresent() ? token.getAsLong() == output.token() : node.equals(output.node());
+        }
+
+        boolean isLaterThan(LastOutput output) {
+            return isOfTermOf(output)
+                    ? began.filter(output.began()::isBefore).isPresent()
+                    : token.orElse(Long.MAX_VALUE) > output.token();
         }
     }
 
@@ -58,49 +70,55 @@ final class LogsCommand extends PlaceCommand {
             throw FailedException.usage("There is no key. Give the key of a job.");
         }
         Place place = place();
-        Path file = OutputFiles.file(outputs.directory(environment), where.namespace(), wanted);
-        Kept kept = read(file).orElse(null);
-        Start latest = null;
-        try {
-            latest = latest(place, wanted).orElse(null);
-        } catch (FailedException e) {
-            if (kept == null) {
-                throw e;
+        OutputFolder folder = new OutputFolder(outputs.directory(environment), where.namespace());
+        List<FailedException> failures = new ArrayList<>();
+        Optional<LastOutput> stored = tried(() -> place.output(wanted), failures);
+        Optional<Start> latest = tried(() -> latest(place, wanted), failures);
+        boolean mayBeOutdated = latest.isEmpty() && !failures.isEmpty();
+        Optional<LastOutput> local = tried(() -> LastOutput.read(folder, wanted), failures);
+        // A file may be from another lock service, whose tokens are greater.
+        Optional<LastOutput> last = Stream.concat(stored.stream(), local.stream())
+                .filter(output -> latest.filter(start -> start.isLaterThan(output)).isEmpty())
+                .max(Comparator.comparing((LastOutput output) -> latest.filter(start -> start.isOfTermOf(output))
+                                .isPresent())
+                        .thenComparingLong(LastOutput::token)
+                        .thenComparing(LastOutput::saved));
+        failures.stream()
+                .map(failure -> String.valueOf(failure.getMessage()))
+                .distinct()
+                .forEach(message -> tell(last.isPresent() ? "WARN" : "ERROR", message));
+        if (last.isEmpty()) {
+            if (latest.isPresent()) {
+                tell(
+                        "ERROR",
+                        "The job " + wanted + " has last started on " + latest.get().node
+                                + ", and that output is not available here or in " + folder.directory()
+                                + ". Unless the job has keep-output: false, run this command on that machine,"
+                                + " as the agent's user or as root.");
+            } else if (failures.isEmpty()) {
+                tell(
+                        "ERROR",
+                        "No run of " + wanted + " is known, and " + folder.directory()
+                                + " has no output of it. 'highlander status' lists the jobs.");
             }
-            tell("WARN", "Another machine may have a later output. " + e.getMessage());
+            return failures.isEmpty() ? ExitStatus.NOT_HELD : failures.get(0).status();
         }
-        if (latest != null && (kept == null || latest.isLaterThan(kept))) {
-            tell(
-                    "ERROR",
-                    "The job " + wanted + " has last started on " + latest.node + ", and " + file.getParent()
-                            + " does not have that output. Run this command on that machine, as the agent's user or as root.");
-            return ExitStatus.NOT_HELD;
+        if (mayBeOutdated) {
+            tell("WARN", "Another machine may have a later output.");
         }
-        if (kept == null) {
-            tell(
-                    "ERROR",
-                    "No run of " + wanted + " is known, and " + file.getParent()
-                            + " has no output of it. 'highlander status' lists the jobs.");
-            return ExitStatus.NOT_HELD;
-        }
-        tell(
-                "INFO",
-                "The output of " + wanted + " on " + kept.node() + ", started at "
-                        + kept.began().truncatedTo(ChronoUnit.SECONDS)
-                        + (kept.bytes().length == 0 ? ", is empty." : ":"));
-        print(kept.bytes());
+        print(wanted, last.get());
         return ExitStatus.OK;
     }
 
-    private static Optional<Kept> read(Path file) {
+    private static <T> Optional<T> tried(Supplier<Optional<T>> question, List<FailedException> failures) {
         try {
-            return OutputFiles.read(file);
-        } catch (IOException e) {
-            throw new FailedException(
-                    ExitStatus.NOT_HELD,
-                    "The file " + file + " can't be read (" + e
-                            + "). Run this command as the agent's user or as root.");
+            return question.get();
+        } catch (FailedException e) {
+            failures.add(e);
+        } catch (LocksUnavailableException ofFile) {
+            failures.add(new FailedException(ExitStatus.NOT_HELD, String.valueOf(ofFile.getMessage())));
         }
+        return Optional.empty();
     }
 
     /** A scheduled job has a history. A daemon has only its holder. */
@@ -111,17 +129,22 @@ final class LogsCommand extends PlaceCommand {
             return jobs.get(0).history().stream()
                     .filter(run -> run.began().isPresent())
                     .findFirst()
-                    .map(run -> new Start(run.node(), OptionalLong.of(run.token())));
+                    .map(run -> new Start(run.node(), OptionalLong.of(run.token()), run.began()));
         }
         return place.keys().stream()
                 .filter(entry -> place.isAbout(key, entry))
                 .flatMap(entry -> entry.holder().stream())
                 .findFirst()
-                .map(holder -> new Start(holder.node(), holder.token()));
+                .map(holder -> new Start(holder.node(), holder.token(), Optional.empty()));
     }
 
     /** A terminal would obey the escape sequences in a job's output. */
-    private void print(byte[] bytes) {
+    private void print(Key job, LastOutput output) {
+        byte[] bytes = output.bytes();
+        tell(
+                "INFO",
+                "The output of " + job + " on " + PrintableText.of(output.node()) + ", started at "
+                        + output.began().truncatedTo(ChronoUnit.SECONDS) + (bytes.length == 0 ? ", is empty." : ":"));
         if (Terminal.isStandardOutput(environment)) {
             out.print(PrintableText.stack(new String(bytes, StandardCharsets.UTF_8)));
         } else {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "schema",
         customSynopsis = "highlander schema [--database NAME] [--namespace NAME] [--schema SCHEMA] [--lease TIME]"
-                + " [--grant-to ROLE[,ROLE]] [--job-records] [--flow-schema NAMESPACE]%n",
+                + " [--grant-to ROLE[,ROLE]] [--job-records] [--job-output] [--flow-schema NAMESPACE]%n",
         header = "Prints the tables that highlander needs, or its rights in Kubernetes or Redis.",
         description = {
             "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
@@ -44,6 +44,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  highlander schema | psql app",
             "  highlander schema --namespace billing --schema ops --lease 30s --grant-to app",
+            "  highlander schema --job-output --grant-to agent | psql app",
             "  highlander schema --database mysql >V7__highlander.sql",
             "  highlander schema --database kubernetes --grant-to app | kubectl apply -f -",
             "  highlander schema --database redis --grant-to app | redis-cli",
@@ -91,6 +92,13 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
     private boolean jobRecords;
 
     @Option(
+            names = "--job-output",
+            order = 4,
+            description = "Print only the table for the output of an agent's jobs, or with --database redis the rights"
+                    + " for it. Other nodes don't need it. This counts only on the command line.")
+    private boolean jobOutput;
+
+    @Option(
             names = "--database",
             paramLabel = "NAME",
             order = 5,
@@ -127,6 +135,10 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
 
     @Override
     public Integer call() {
+        jobOutput &= settings.origin("job-output") == Origin.COMMAND_LINE;
+        if (jobOutput) {
+            refuse("with --job-output", "namespace", "lease", "job-records");
+        }
         if ("kubernetes".equalsIgnoreCase(database)) {
             out.print(kubernetes());
             return ExitStatus.OK;
@@ -142,16 +154,19 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         if (roles.stream().anyMatch(String::isBlank)) {
             throw FailedException.usage("--grant-to has an empty role. Give names, with a comma between two.");
         }
-        // A file of options may have job-records for its nodes. That must not hide the ledger.
-        List<String> statements = jobRecords && settings.origin("job-records") == Origin.COMMAND_LINE
-                ? PostgresLedger.jobRecords(schema, roles)
-                : PostgresLedger.tables(namespace, schema, lease == null ? Lease.DEFAULT : lease, roles);
-        statements.forEach(each -> out.println(each + ";"));
+        (jobOutput ? PostgresLedger.jobOutput(schema, roles) : ledger()).forEach(each -> out.println(each + ";"));
         return ExitStatus.OK;
     }
 
+    /** A file of options may have job-records for its nodes. That must not hide the ledger. */
+    private List<String> ledger() {
+        return jobRecords && settings.origin("job-records") == Origin.COMMAND_LINE
+                ? PostgresLedger.jobRecords(schema, roles)
+                : PostgresLedger.tables(namespace, schema, lease == null ? Lease.DEFAULT : lease, roles);
+    }
+
     private String kubernetes() {
-        refuse("with --database kubernetes", "namespace", "schema", "lease", "job-records");
+        refuse("with --database kubernetes", "namespace", "schema", "lease", "job-records", "job-output");
         try {
             if (flowSchema == null) {
                 return KubernetesSchema.role(roles.isEmpty() ? List.of("default") : roles);
@@ -171,7 +186,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
                 throw FailedException.usage("\"" + PrintableText.of(user) + "\" is not the name of a user."
                         + " Give --grant-to names of letters, digits and the signs . @ : _ -.");
             }
-            commands.append("ACL SETUSER " + user + " " + RedisLocks.rights() + "\n");
+            commands.append("ACL SETUSER " + user + " " + (jobOutput ? RedisLocks.outputRights() : RedisLocks.rights()) + "\n");
         }
         return commands.toString();
     }
@@ -199,7 +214,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             }
         }
         try {
-            return JdbcSchema.sql(name, lease == null ? Lease.DEFAULT : lease);
+            return jobOutput ? JdbcSchema.jobOutput(name) : JdbcSchema.sql(name, lease == null ? Lease.DEFAULT : lease);
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(e);
         }

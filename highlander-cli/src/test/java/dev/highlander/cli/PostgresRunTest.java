@@ -353,13 +353,20 @@ class PostgresRunTest {
 
     @Test
     @Tag("thorough")
-    void schema_prints_the_table_of_job_records_alone_if_asked() throws Exception {
+    void schema_prints_the_table_of_job_records_or_of_output_alone_if_asked() throws Exception {
         Wrapper schema = command("", "schema", "--job-records", "--schema", "ops");
 
         assertThat(schema.await()).isZero();
         assertThat(schema.out())
                 .filteredOn(line -> line.startsWith("create"))
                 .containsExactly("create table if not exists \"ops\".\"highlander_jobs\" (");
+
+        Wrapper output = command("", "schema", "--job-output", "--grant-to", "agent");
+        assertThat(output.await()).isZero();
+        assertThat(output.out())
+                .filteredOn(line -> line.matches("(create|grant select).*"))
+                .hasSize(2)
+                .allMatch(line -> line.contains("highlander_outputs"));
     }
 
     @Test

@@ -55,6 +55,7 @@ class SettingsTest {
             Map.entry("detection", List.of("NORMAL", "quick", "patient")),
             Map.entry("secret-file", List.of("null", "/a", "/b")),
             Map.entry("secret", List.of("null", "a", "b")),
+            Map.entry("job-output", List.of("false", "true", "false")),
             Map.entry("job-records", List.of("false", "true", "false")),
             Map.entry("quiet-heartbeats", List.of("false", "true", "false")),
             Map.entry("stored-requests-only", List.of("false", "true", "false")),

@@ -13,7 +13,6 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.StuckChildException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -63,7 +62,6 @@ public final class Agent {
             Narrator narrator,
             OutputLog log,
             OutputKeeper keeper,
-            Path outputDirectory,
             AtomicLong failedPings,
             Map<String, String> environment) {}
 
@@ -110,6 +108,7 @@ public final class Agent {
             publisher.listingChanged();
             return;
         }
+        parts.keeper.jobs(file.jobs());
         Host host = new Host(account, parts.environment); // asks the name service, so it is used outside of the lock
         Map<Key, Host.Setup> wanted = new LinkedHashMap<>();
         Map<Key, String> hindered = new LinkedHashMap<>();
@@ -205,13 +204,13 @@ public final class Agent {
         all.forEach(slot -> slot.job.agentEnds());
         closeQuietly(highlander);
         all.forEach(slot -> slot.singleton.closed().toCompletableFuture().join());
-        parts.locks.close();
-        parts.guards.close();
         var unused = CompletableFuture.allOf(
                         all.stream().map(slot -> slot.finished).toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> parts.log.flushed().thenRun(() -> {}))
                 .completeOnTimeout(null, LAST_WORDS_SECONDS, TimeUnit.SECONDS)
                 .join();
+        parts.locks.close(); // only now, because the last output needs the connection
+        parts.guards.close();
     }
 
     /** Whether the file has a schedule for {@code key}, or a run of an earlier file may still go on. */

@@ -49,7 +49,7 @@ final class AgentJob implements ScheduledCommand.Listener {
         this.listed = listed(job, Listing.Kind.READY, "");
         this.parts = parts;
         this.narrator = parts.narrator().about(job.key().toString());
-        this.surroundings = new JobSurroundings(setup, parts, narrator);
+        this.surroundings = new JobSurroundings(setup, parts, narrator, this::holds);
         this.launch = job.child().launch(job.words(), surroundings);
         GuardedCommand.Task task = new GuardedCommand.Task(
                 job.key(),
@@ -97,6 +97,14 @@ final class AgentJob implements ScheduledCommand.Listener {
             listed = next;
             whenListedAnew.run();
         }
+    }
+
+    private boolean holds(long token) {
+        Singleton own = singleton;
+        return own != null
+                && own.term()
+                        .filter(term -> term.token() == token && term.isHeld())
+                        .isPresent();
     }
 
     /** Claims the key. */

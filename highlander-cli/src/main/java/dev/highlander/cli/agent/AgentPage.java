@@ -40,7 +40,7 @@ final class AgentPage implements StatusServer.Page {
         metrics.gauge(
                 "highlander.agent.output.failing",
                 "1 while the output of jobs can't be kept",
-                () -> parts.keeper().problem().isPresent() ? 1 : 0);
+                () -> parts.keeper().problems().isEmpty() ? 0 : 1);
         metrics.counter(
                 "highlander.agent.dropped.lines",
                 "Lines of output that were left out of the log",
@@ -84,7 +84,7 @@ final class AgentPage implements StatusServer.Page {
             problems.add("the job file was refused at the last reload; the log has its errors");
         }
         agent.unfit().keySet().forEach(key -> problems.add(key + " can't run on this machine; the log says why"));
-        parts.keeper().problem().ifPresent(problems::add);
+        problems.addAll(parts.keeper().problems());
         agent.jobs().stream()
                 .flatMap(each -> each.singleton().jobs().stream())
                 .filter(JobStatus::overdue)

@@ -54,19 +54,19 @@ public final class AgentProcess {
             Path outputDirectory,
             Map<String, String> environment) {
         Lease lease = to.place.lease(to.how);
+        Locks locks = to.place.open(to.how.node(), lease);
         this.file = file;
         this.account = account;
         this.parts = new Agent.Parts(
                 Survey.machineOf(to.how.node().name()) + " " + file.toAbsolutePath().normalize(),
                 to.place,
                 to.namespace,
-                to.place.open(to.how.node(), lease),
+                locks,
                 lease,
                 guards,
                 narrator,
                 log,
-                new OutputKeeper(narrator),
-                outputDirectory,
+                new OutputKeeper(new OutputFolder(outputDirectory, to.namespace), locks, narrator),
                 new AtomicLong(),
                 environment);
     }

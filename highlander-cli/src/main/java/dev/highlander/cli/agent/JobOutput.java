@@ -1,21 +1,18 @@
 package dev.highlander.cli.agent;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the output of one start of a command: passes its lines to the log, and keeps its end. A flood costs only this command: its
+ * Takes the output of one start of a command: passes its lines to the log, and its bytes to the keeper. A flood costs only this command: its
  * lines are left out of the log, and it is slowed down.
  */
 final class JobOutput extends OutputStream {
-    static final int KEPT_BYTES = 64 * 1024;
     static final int LINES_AT_ONCE = 2_000;
     static final int LINES_PER_SECOND = 200;
 
@@ -29,7 +26,7 @@ final class JobOutput extends OutputStream {
     private final String key;
     private final OutputLog log;
     private final Consumer<String> news;
-    private final @Nullable Consumer<Supplier<byte[]>> keeper;
+    private final OutputStream kept;
     private final LongSupplier clock;
 
     // Used by the thread that reads the command's output.
@@ -41,41 +38,27 @@ final class JobOutput extends OutputStream {
     private long dropped;
     private long reportAt;
 
-    // Guarded by this.
-    private byte[] end = new byte[0];
-    private int endLength;
-
-    /** {@code keeper} is told of each change, and reads the end when it likes. It is null for a job that keeps no output. */
-    JobOutput(
-            String key,
-            OutputLog log,
-            Consumer<String> news,
-            @Nullable Consumer<Supplier<byte[]>> keeper,
-            LongSupplier clock) {
+    JobOutput(String key, OutputLog log, Consumer<String> news, OutputStream kept, LongSupplier clock) {
         this.key = key;
         this.log = log;
         this.news = news;
-        this.keeper = keeper;
+        this.kept = kept;
         this.clock = clock;
         long now = clock.getAsLong();
         linesUntil = now;
         bytesUntil = now;
         reportAt = now;
-        changed();
     }
 
     @Override
-    public void write(int one) {
+    public void write(int one) throws IOException {
         write(new byte[] {(byte) one}, 0, 1);
     }
 
     @Override
-    public void write(byte[] bytes, int from, int length) {
+    public void write(byte[] bytes, int from, int length) throws IOException {
         long now = clock.getAsLong();
-        if (keeper != null) {
-            keep(bytes, from, length);
-            changed();
-        }
+        kept.write(bytes, from, length);
         int start = from;
         for (int at = from; at < from + length; at++) {
             boolean isLong = line.size() + at - start >= LONGEST_LINE && (bytes[at] & 0xC0) != 0x80;
@@ -111,30 +94,6 @@ final class JobOutput extends OutputStream {
                     + LINES_PER_SECOND + " a second or than the log is read. Let the job write to a file.");
             dropped = 0;
             reportAt = now + REPORT_EVERY;
-        }
-    }
-
-    /** The buffer grows with the output, because most jobs write little. */
-    private synchronized void keep(byte[] bytes, int from, int length) {
-        int added = Math.min(length, KEPT_BYTES);
-        if (endLength + added > end.length) {
-            int kept = Math.min(endLength, KEPT_BYTES);
-            byte[] next = end.length == 2 * KEPT_BYTES ? end : new byte[Math.min(2 * (kept + added), 2 * KEPT_BYTES)];
-            System.arraycopy(end, endLength - kept, next, 0, kept);
-            end = next;
-            endLength = kept;
-        }
-        System.arraycopy(bytes, from + length - added, end, endLength, added);
-        endLength += added;
-    }
-
-    private synchronized byte[] end() {
-        return Arrays.copyOfRange(end, Math.max(0, endLength - KEPT_BYTES), endLength);
-    }
-
-    private void changed() {
-        if (keeper != null) {
-            keeper.accept(this::end);
         }
     }
 

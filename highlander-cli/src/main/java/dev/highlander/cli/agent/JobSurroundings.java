@@ -4,16 +4,17 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Surroundings;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongPredicate;
 
-/** Starts a job as its user, and sends its output to the log and to its file. */
-record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator) implements Surroundings {
+/**
+ * Starts a job as its user, and sends its output to the log and to the keeper.
+ *
+ * @param holds whether the term with a token still has the key
+ */
+record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, LongPredicate holds) implements Surroundings {
     @Override
     public ProcessBuilder prepare(List<String> words) throws IOException {
         return setup.prepare(words);
@@ -26,27 +27,13 @@ record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator) i
 
     @Override
     public OutputStream output(Map<String, String> variables) {
-        String node = parts.locks().node().name();
         long token = Long.parseLong(variables.getOrDefault("HIGHLANDER_TOKEN", "0"));
-        Instant began = Instant.now();
-        Path file = file();
-        Consumer<Supplier<byte[]>> keeper =
-                end -> parts.keeper().changed(file, () -> new OutputFiles.Kept(node, token, began, end.get()));
-        return new JobOutput(
-                setup.job().key().toString(),
-                parts.log(),
-                narrator::say,
-                setup.job().keepsOutput() ? keeper : null,
-                System::nanoTime);
+        OutputStream kept = parts.keeper().started(setup.job(), token, () -> holds.test(token));
+        return new JobOutput(setup.job().key().toString(), parts.log(), narrator::say, kept, System::nanoTime);
     }
 
-    /** Completes when the output so far is in its file. */
+    /** Completes when the output so far is kept. */
     CompletableFuture<?> flush() {
-        return parts.keeper().flush(file());
-    }
-
-    private Path file() {
-        return OutputFiles.file(
-                parts.outputDirectory(), parts.namespace(), setup.job().key());
+        return parts.keeper().flush(setup.job().key());
     }
 }

@@ -1,61 +1,117 @@
 package dev.highlander.cli.agent;
 
+import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.log.Narrator;
-import java.io.IOException;
-import java.nio.file.Path;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.spi.OutputStore;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** Writes the files of kept output on one thread, each at most once a second. So a slow disk blocks no job. */
+/** Keeps the end of each job's last output: in a file of this machine, and in the lock service if that has a place for it. */
 final class OutputKeeper {
-    private final Narrator narrator;
-    private final Map<Path, Supplier<OutputFiles.Kept>> changed = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Threads.named("highlander-keep-output"));
-    private volatile @Nullable String problem;
+    static final int KEPT_BYTES = 64 * 1024;
+    /** A quarter of the launcher's heap. More than 256 jobs share it, and so keep less. */
+    private static final int BYTES_OF_ALL = 16 * 1024 * 1024;
 
-    OutputKeeper(Narrator narrator) {
-        this.narrator = narrator;
+    private final String node;
+    /** The writers, each under its purpose in words. */
+    private final Map<String, OutputWriter> writers = new LinkedHashMap<>();
+
+    private volatile int limit = KEPT_BYTES;
+
+    // Guarded by this.
+    private Set<Key> optedOut = Set.of();
+    /** A process of an earlier start may still write, but only the latest start counts. */
+    private final Map<Key, Long> latest = new HashMap<>();
+
+    private long starts;
+
+    OutputKeeper(OutputFolder folder, Locks locks, Narrator narrator) {
+        this.node = locks.node().name();
+        add("kept on this machine", folder, Duration.ZERO, () -> true, narrator);
+        OutputStore.beside(locks.jobRecords())
+                .ifPresent(store -> add(
+                        "stored for other machines",
+                        store,
+                        Duration.ofSeconds(10),
+                        () -> locks.condition().isReached(),
+                        narrator));
     }
 
-    void changed(Path file, Supplier<OutputFiles.Kept> output) {
-        if (changed.put(file, output) == null) {
-            var unused = thread.schedule(() -> write(file), 1, TimeUnit.SECONDS);
+    private void add(String purpose, OutputStore store, Duration pause, BooleanSupplier isReachable, Narrator narrator) {
+        Consumer<Optional<String>> news = why -> narrator.say(
+                why.isPresent() ? problem(purpose, why.get()) : "the output of jobs is " + purpose + " again");
+        writers.put(purpose, new OutputWriter(store, pause, isReachable, news));
+    }
+
+    private static String problem(String purpose, String why) {
+        return "the output of jobs can't be " + purpose + ". " + why;
+    }
+
+    /** Takes the jobs of a new file. An opt-out applies at once, even to a run that goes on. */
+    synchronized void jobs(List<JobDefinition> jobs) {
+        Map<Boolean, List<Key>> keys = jobs.stream()
+                .collect(Collectors.partitioningBy(
+                        JobDefinition::keepsOutput,
+                        Collectors.mapping(job -> job.key().normal(), Collectors.toList())));
+        List<Key> keeping = Objects.requireNonNull(keys.get(true));
+        limit = Math.min(KEPT_BYTES, BYTES_OF_ALL / Math.max(1, keeping.size()));
+        optedOut = Set.copyOf(Objects.requireNonNull(keys.get(false)));
+        optedOut.forEach(key -> tell(key, Optional.empty()));
+        writers.values().forEach(writer -> writer.retain(keeping));
+    }
+
+    /** Returns the stream for the output of a new start. {@code isHeld} tells whether its term still has the key. */
+    synchronized OutputStream started(JobDefinition job, long token, BooleanSupplier isHeld) {
+        Key key = job.key().normal();
+        if (!job.keepsOutput()) {
+            latest.remove(key);
+            tell(key, Optional.empty()); // an agent with an older file may have stored some meanwhile
+            return OutputStream.nullOutputStream();
+        }
+        long number = ++starts;
+        latest.put(key, number);
+        OutputEnd.Start start = new OutputEnd.Start(node, token, Instant.now(), isHeld);
+        OutputEnd end = new OutputEnd(start, () -> limit, it -> changed(key, number, it));
+        changed(key, number, end);
+        return end;
+    }
+
+    private synchronized void changed(Key key, long number, OutputEnd end) {
+        if (number == latest.getOrDefault(key, 0L) && !optedOut.contains(key)) {
+            tell(key, Optional.of(end));
         }
     }
 
-    /** Writes a file now if it has changed. */
-    CompletableFuture<?> flush(Path file) {
-        return CompletableFuture.runAsync(() -> write(file), thread);
+    private void tell(Key key, Optional<OutputEnd> output) {
+        writers.values().forEach(writer -> writer.changed(key, output));
     }
 
-    private void write(Path file) {
-        Supplier<OutputFiles.Kept> output = changed.remove(file);
-        if (output == null) {
-            return;
-        }
-        try {
-            OutputFiles.write(file, output.get());
-            problem = null;
-        } catch (IOException e) {
-            String why = "the output of jobs can't be kept in " + file.getParent() + " (" + e
-                    + "). Let the agent write there, or give --output-directory";
-            if (problem == null) {
-                narrator.say(why);
-            }
-            problem = why;
-        }
+    /** Writes a key's output now. Completes when each place has it, or has failed. */
+    CompletableFuture<?> flush(Key key) {
+        return CompletableFuture.allOf(writers.values().stream()
+                .map(writer -> writer.flush(key.normal()))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Why the last write has failed. */
-    Optional<String> problem() {
-        return Optional.ofNullable(problem);
+    /** One text for each place whose last write has failed. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        writers.forEach((purpose, writer) -> writer.problem().ifPresent(why -> problems.add(problem(purpose, why))));
+        return problems;
     }
 }

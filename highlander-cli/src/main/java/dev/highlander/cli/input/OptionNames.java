@@ -36,6 +36,7 @@ public final class OptionNames {
             "jdbc",
             "jdbc-schema",
             "job",
+            "job-output",
             "job-records",
             "json",
             "key",

@@ -26,6 +26,7 @@ import dev.highlander.lock.Node;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockService.Visit;
+import dev.highlander.spi.OutputStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,6 +177,15 @@ public final class Place {
     /** Reads the keys, the standstills, the jobs and the files of the agents. This asks the nodes, and may take some seconds. */
     public Look overview(Optional<Key> only) {
         return ask(new Overview(service, directory(), status(false), only)::all);
+    }
+
+    /** Reads the last output of an agent's job. Empty if none is stored. Fails if this role may not read output. */
+    public Optional<LastOutput> output(Key key) {
+        if (service.isPeerToPeer()) { // it stores nothing, and a visit takes seconds
+            return Optional.empty();
+        }
+        return ask(() -> service.visitJobRecords(
+                records -> OutputStore.beside(records).flatMap(store -> LastOutput.read(store, key))));
     }
 
     /** Whether {@code entry} is about {@code key}. Postgres shows only a key's number if its holder does not answer. */

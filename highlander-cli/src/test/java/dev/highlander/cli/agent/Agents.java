@@ -41,8 +41,13 @@ public abstract class Agents {
 
     protected final void usePostgres(String lease) {
         PostgresServer server = PostgresServer.shared(18);
+        use(server.libpqUrl(server.newDatabase()), lease);
+    }
+
+    /** Applies to the commands that start from now on. */
+    protected final void use(String url, String lease) {
         variables.clear();
-        variables.put("DATABASE_URL", server.libpqUrl(server.newDatabase()));
+        variables.put(url.startsWith("postgres") ? "DATABASE_URL" : "HIGHLANDER_LOCKS", url);
         variables.put("HIGHLANDER_LEASE", lease);
     }
 

@@ -4,24 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.log.LogFormat;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class JobOutputTest {
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
     private final OutputLog log = new OutputLog(new PrintStream(written, true, StandardCharsets.UTF_8), LogFormat.TEXT);
     private final List<String> news = new ArrayList<>();
-    private Supplier<byte[]> end = () -> new byte[0];
+    private int limit = OutputKeeper.KEPT_BYTES;
+    private final OutputEnd end =
+            new OutputEnd(new OutputEnd.Start("a", 1, Instant.EPOCH, () -> true), () -> limit, changed -> {});
     private long now = -5;
-    private final JobOutput output = new JobOutput("job", log, news::add, kept -> end = kept, () -> now);
+    private final JobOutput output = new JobOutput("job", log, news::add, end, () -> now);
 
-    private void write(String text) {
+    private void write(String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         output.write(bytes, 0, bytes.length);
     }
@@ -33,7 +36,7 @@ class JobOutputTest {
     }
 
     @Test
-    void lines_are_joined_across_writes_and_give_no_orders_to_a_terminal() {
+    void lines_are_joined_across_writes_and_give_no_orders_to_a_terminal() throws IOException {
         write("one\r\ntw");
         write("o\tcolumns\n\033[2Jno end");
 
@@ -41,7 +44,7 @@ class JobOutputTest {
     }
 
     @Test
-    void a_long_line_is_cut_between_characters() {
+    void a_long_line_is_cut_between_characters() throws IOException {
         String line = "\u20ac".repeat(10_000);
         write(line);
 
@@ -50,7 +53,7 @@ class JobOutputTest {
     }
 
     @Test
-    void a_flood_is_counted_and_the_allowance_returns() {
+    void a_flood_is_counted_and_the_allowance_returns() throws IOException {
         write("x\n".repeat(JobOutput.LINES_AT_ONCE + 500));
         now += TimeUnit.SECONDS.toNanos(1);
         write("y\n".repeat(JobOutput.LINES_PER_SECOND + 7));
@@ -61,16 +64,17 @@ class JobOutputTest {
     }
 
     @Test
-    void exactly_the_end_is_kept_whatever_the_sizes_of_the_writes() {
+    void exactly_the_end_is_kept_whatever_the_sizes_of_the_writes() throws IOException {
         Random random = new Random(1);
         StringBuilder all = new StringBuilder();
         for (int i = 0; i < 200; i++) {
             String next = (i + " ").repeat(random.nextInt(i % 50 == 49 ? 40_000 : 1_000));
+            limit = i < 120 ? OutputKeeper.KEPT_BYTES : 5_000;
             write(next);
             all.append(next);
 
-            assertThat(new String(end.get(), StandardCharsets.UTF_8))
-                    .isEqualTo(all.substring(Math.max(0, all.length() - JobOutput.KEPT_BYTES)));
+            assertThat(new String(end.copy().bytes(), StandardCharsets.UTF_8))
+                    .isEqualTo(all.substring(Math.max(0, all.length() - limit)));
         }
     }
 }

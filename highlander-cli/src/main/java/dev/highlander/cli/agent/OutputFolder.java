@@ -1,0 +1,127 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.lock.Key;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.OutputStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The folder that keeps the end of each job's last output on this machine. Only the agent's user can read the files. */
+public record OutputFolder(Path directory, Namespace namespace) implements OutputStore {
+    private static final int READABLE_CHARS = 60;
+    private static final int MOST_BYTES = 100_000;
+    /** The folder may have other files too. */
+    private static final Pattern OWN = Pattern.compile("[\\w-]*\\.[0-9a-f]{8}-[0-9a-f]{4}\\.log");
+
+    /** The name begins with the key for people. A hash keeps all keys and namespaces apart. */
+    Path file(Key key) {
+        String text = key.normal().toString();
+        String readable =
+                text.substring(0, Math.min(text.length(), READABLE_CHARS)).replaceAll("[^A-Za-z0-9_-]", "_");
+        UUID hash = UUID.nameUUIDFromBytes((namespace.name() + "\n" + text).getBytes(StandardCharsets.UTF_8));
+        return directory.resolve(readable + "." + hash.toString().substring(0, 13) + ".log");
+    }
+
+    /** A file begins with its token, which is all of a version that its writer needs. */
+    @Override
+    public String version(Key key) {
+        try {
+            return read(key, 20)
+                    .map(start -> new String(start, StandardCharsets.US_ASCII).replaceFirst("(?s)\\D.*", "-"))
+                    .orElse("");
+        } catch (IOException e) {
+            return ""; // the write replaces this file, or reports the reason
+        }
+    }
+
+    /** Replaces the file at once, without a lock against other agents of this machine. A temporary file has the mode 600. */
+    @Override
+    public boolean replace(Key key, String expected, String version, byte[] content) {
+        try {
+            Path draft = Files.createTempFile(Files.createDirectories(directory.toAbsolutePath()), ".", ".draft");
+            try {
+                Files.move(Files.write(draft, content), file(key), StandardCopyOption.ATOMIC_MOVE);
+                return true;
+            } finally {
+                Files.deleteIfExists(draft);
+            }
+        } catch (IOException e) {
+            throw notWritable(e);
+        }
+    }
+
+    @Override
+    public Optional<byte[]> read(Key key) {
+        try {
+            return read(key, MOST_BYTES);
+        } catch (IOException e) {
+            throw new LocksUnavailableException(
+                    "The file " + file(key) + " can't be read (" + e
+                            + "). Run this command as the agent's user or as root.",
+                    e);
+        }
+    }
+
+    private Optional<byte[]> read(Key key, int most) throws IOException {
+        try (InputStream in = Files.newInputStream(file(key))) {
+            return Optional.of(in.readNBytes(most));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void remove(Key key) {
+        try {
+            if (Files.exists(file(key))) { // a read-only file system refuses even to delete nothing
+                Files.deleteIfExists(file(key));
+            }
+        } catch (IOException e) {
+            throw notWritable(e);
+        }
+    }
+
+    @Override
+    public void retain(Collection<Key> keys) {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        Set<Path> retained = keys.stream().map(this::file).collect(Collectors.toSet());
+        Instant now = Instant.now();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                if (retained.contains(file)) {
+                    Files.setLastModifiedTime(file, FileTime.from(now));
+                } else if (OWN.matcher(directory.relativize(file).toString()).matches()
+                        && Files.getLastModifiedTime(file).toInstant().isBefore(now.minus(RETENTION))) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            throw notWritable(e);
+        }
+    }
+
+    private LocksUnavailableException notWritable(Exception e) {
+        return new LocksUnavailableException(
+                "The folder " + directory + " can't be written (" + e
+                        + "). Let the agent write there, or give --output-directory.",
+                e);
+    }
+}
