@@ -1,6 +1,7 @@
 package dev.highlander;
 
 import dev.highlander.internal.hint.LocationMessage;
+import dev.highlander.internal.hint.Mobility;
 import dev.highlander.internal.hint.Placement;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
@@ -752,7 +753,7 @@ public final class Highlander implements AutoCloseable {
                 settings.podLabel));
         OpenSingleton singleton = new OpenSingleton(runner);
         OpenSingletons.add(singleton, settings.closedByShutdownHook ? closer : Closer.SOMEBODY_ELSE);
-        runner.open(singleton, settings.listeners);
+        runner.open(singleton, settings.listeners, settings.ofAgent.map(OfAgent::mobility).orElse(Mobility.NONE));
         return singleton;
     }
 

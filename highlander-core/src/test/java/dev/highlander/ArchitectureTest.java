@@ -49,7 +49,7 @@ class ArchitectureTest {
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
-            + "|internal\\.hint\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|RollCall)"
+            + "|internal\\.hint\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|RollCall|Balance|Mobility)"
             + "|internal\\.shared\\.Gossip"
             + "|internal\\.job\\.(Job(Machine|Term|Record|Action)|Takeover|Backlog|Turn|ByHand|Ticks|Entries)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"

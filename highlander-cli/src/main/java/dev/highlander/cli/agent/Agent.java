@@ -45,6 +45,7 @@ public final class Agent {
     private final Map<Key, String> unfit = new LinkedHashMap<>();
     private Map<Key, JobDefinition> applied = Map.of();
     private List<String> fileErrors = List.of();
+    private boolean isFirstFile = true;
     private boolean ending;
 
     /**
@@ -148,6 +149,7 @@ public final class Agent {
         removed.forEach(key -> replace(key, null));
         hindered.keySet().forEach(key -> replace(key, null));
         wanted.forEach(this::replace);
+        isFirstFile = false;
     }
 
     private void replace(Key key, Host.@Nullable Setup next) {
@@ -168,7 +170,7 @@ public final class Agent {
 
     private void start(Key key, Host.Setup setup) {
         AgentJob job = new AgentJob(setup, parts, publisher::listingChanged);
-        Slot slot = new Slot(job, job.start(highlander));
+        Slot slot = new Slot(job, job.start(highlander, isFirstFile));
         slots.put(key, slot);
         slot.singleton.closed().whenCompleteAsync((exit, thrown) -> ended(key, slot), stoppers);
     }

@@ -12,9 +12,11 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.report.Listing;
 import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.Launch;
+import dev.highlander.internal.hint.Mobility;
 import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
+import dev.highlander.lock.LocalLocks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.supervisor.Shutdown;
@@ -107,8 +109,8 @@ final class AgentJob implements ScheduledCommand.Listener {
                         .isPresent();
     }
 
-    /** Claims the key. */
-    Singleton start(Highlander shared) {
+    /** Claims the key. If the agent {@code hasJustStarted}, a daemon first waits for other agents that start at the same time. */
+    Singleton start(Highlander shared, boolean hasJustStarted) {
         Highlander highlander = job.child()
                 .podLabel(parts.environment())
                 .apply(shared)
@@ -121,7 +123,9 @@ final class AgentJob implements ScheduledCommand.Listener {
         highlander = job.address().map(highlander::address).orElse(highlander);
         ChildSpec spec =
                 job.timing().isPresent() ? scheduled(highlander, job.timing().get()) : daemon(highlander);
-        Singleton started = highlander.start(job.key(), OfAgent.wrap(spec, parts.file()));
+        Mobility mobility = job.timing().isPresent() ? Mobility.BUSY : hasJustStarted ? Mobility.OPENS : Mobility.STAYS;
+        boolean isOneMachine = parts.locks() instanceof LocalLocks;
+        Singleton started = highlander.start(job.key(), OfAgent.wrap(spec, parts.file(), isOneMachine ? Mobility.NONE : mobility));
         singleton = started;
         return started;
     }

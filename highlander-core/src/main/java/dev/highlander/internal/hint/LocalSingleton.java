@@ -41,6 +41,12 @@ public interface LocalSingleton {
     /** The state as placement sees it. Call this on the decisions thread. */
     PlacementMachine.Stage stage();
 
+    /** Call this on the decisions thread. */
+    Mobility mobility();
+
+    /** A person is moving the key. If it arrives here, the balance must not move it back. */
+    void movesByHand();
+
     /** Leaves the key to another node for {@code nanos}, unless a child is here. Call this on the decisions thread. */
     void defer(long nanos);
 

@@ -60,6 +60,8 @@ public final class MoveHandler {
                     answers.add(new Contends(
                             id, request.key(), Share.LEAVES, locks.node().name()));
                 }
+            } else if (message instanceof Leave other && other.nanos() > 0) {
+                of(other.key()).forEach(LocalSingleton::movesByHand);
             }
         }
         MessageCodec.send(nodes, MoveMessage.write(answers));

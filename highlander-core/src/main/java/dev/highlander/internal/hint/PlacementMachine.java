@@ -2,6 +2,7 @@ package dev.highlander.internal.hint;
 
 import static dev.highlander.time.Time.plus;
 
+import dev.highlander.internal.hint.PlacementMessage.Balances;
 import dev.highlander.internal.hint.PlacementMessage.Gone;
 import dev.highlander.internal.hint.PlacementMessage.Has;
 import dev.highlander.internal.hint.PlacementMessage.Next;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Apart from that, all nodes keep claiming all keys. So a wrong or lost message delays a claim by {@link #TURN_NANOS} at most.
  * A node that settles also gives up the key when another node is named, and the next holder settles anew. A running child stays
- * where it is.
+ * where it is, unless the {@link Balance} of agents moves it.
  */
 public final class PlacementMachine {
     /** How long the others leave a key to the next node. A node that is asked or named has to answer within the same time. */
@@ -74,7 +76,11 @@ public final class PlacementMachine {
     }
 
     /** A singleton that is open here. */
-    record Part(Key key, Placement where, Stage stage) {}
+    record Part(Key key, Placement where, Stage stage, Mobility mobility) {
+        int hash() {
+            return PlacementMessage.hash(key.toString());
+        }
+    }
 
     /**
      * An order to the runner. The runner sends all messages before it defers any key. Otherwise a key could come free
@@ -85,16 +91,24 @@ public final class PlacementMachine {
 
         /** Leaves the key to others for {@link #TURN_NANOS}. If {@code begins} is false, ends that deferral instead. */
         record Defer(Key key, boolean begins) implements Action {}
+
+        /** Stops the child, and leaves the key to the node that was named for it. */
+        record Give(Key key) implements Action {}
     }
 
     /** Another node, as it has described itself. */
-    private static final class Peer {
+    static final class Peer {
         private final String id;
-        private final String name;
-        private int singletons;
+        final String name;
+        /** The keys that the {@link Balance} has handed to this peer. */
+        final Set<Key> offered = new HashSet<>();
+
+        int singletons;
+        long heardAt;
+        private long listedAt;
+        private boolean balances;
         private int[] keys = {};
         private boolean isDescribed;
-        private long heardAt;
         /** The time at which this node forgets the peer, unless the peer sends something before. */
         private long silentAt = NEVER;
 
@@ -103,7 +117,13 @@ public final class PlacementMachine {
             this.name = name;
         }
 
-        void take(Takes message) {
+        void take(Takes message, long now) {
+            boolean wasEmpty = isDescribed && keys.length == 0;
+            if (wasEmpty && now - listedAt > 2 * Balance.HEARING_NANOS) {
+                offered.clear(); // it was drained
+            }
+            listedAt = wasEmpty ? listedAt : now;
+            balances &= !message.first();
             IntStream before = message.first() ? IntStream.empty() : IntStream.of(keys);
             IntStream more = message.keys().stream().mapToInt(Integer::intValue);
             keys = IntStream.concat(before, more).sorted().toArray();
@@ -114,8 +134,8 @@ public final class PlacementMachine {
             silentAt = Math.min(silentAt, plus(now, TURN_NANOS));
         }
 
-        boolean wants(int key) {
-            return Arrays.binarySearch(keys, key) >= 0;
+        boolean wants(Part part) {
+            return Arrays.binarySearch(keys, part.hash()) >= 0;
         }
     }
 
@@ -135,6 +155,7 @@ public final class PlacementMachine {
     private final String id;
     private final String name;
     private final Map<String, Peer> peers = new LinkedHashMap<>();
+    private final Balance balance;
     private final Map<Key, Offer> offers = new HashMap<>();
     /** The hashes of the keys for which this node was named, and when each of these promises expires. */
     private final Map<Integer, Long> promised = new HashMap<>();
@@ -144,6 +165,8 @@ public final class PlacementMachine {
     private int singletons;
     private int saidSingletons;
     private List<Integer> saidKeys = List.of();
+    private boolean isAgent;
+    private boolean saidAgent;
     private boolean hasSpoken;
     private long describeAt = Long.MIN_VALUE;
     private boolean asks = true;
@@ -156,6 +179,7 @@ public final class PlacementMachine {
     PlacementMachine(String id, String node) {
         this.id = id;
         this.name = node;
+        this.balance = new Balance(this, node);
     }
 
     /** Takes the messages since the last call, and all singletons that are open here. Returns what to do. */
@@ -171,9 +195,13 @@ public final class PlacementMachine {
         asks |= !heard.isEmpty() && peers.values().stream().anyMatch(peer -> !peer.isDescribed);
         peers.values().removeIf(peer -> now >= peer.silentAt);
         promised.values().removeIf(until -> now >= until);
+        isAgent = open.stream().anyMatch(part -> part.mobility != Mobility.NONE);
         if (isNeeded()) {
             singletons = count();
             makeOffers(now);
+            if (isAgent) {
+                balance.on(open, peers.values().stream().filter(peer -> peer.balances).toList(), singletons, now);
+            }
             speak(now);
             peers.values().forEach(peer -> wakeBy(peer.silentAt));
             promised.values().forEach(this::wakeBy);
@@ -198,13 +226,13 @@ public final class PlacementMachine {
         return wakeAt;
     }
 
-    private void wakeBy(long at) {
+    void wakeBy(long at) {
         wakeAt = Math.min(wakeAt, at);
     }
 
     /** A node with one key and no preferences has nothing to spread. It sends nothing until another node asks. */
     private boolean isNeeded() {
-        return wasAsked || open.size() > 1 || open.stream().anyMatch(part -> !part.where.isAnywhere());
+        return wasAsked || isAgent || open.size() > 1 || open.stream().anyMatch(part -> !part.where.isAnywhere());
     }
 
     // Messages of other nodes.
@@ -221,7 +249,10 @@ public final class PlacementMachine {
             peer.heardAt = now;
             peer.silentAt = NEVER;
         } else if (message instanceof Takes takes) {
-            Optional.ofNullable(peers.get(takes.id())).ifPresent(peer -> peer.take(takes));
+            Optional.ofNullable(peers.get(takes.id())).ifPresent(peer -> peer.take(takes, now));
+        } else if (message instanceof Balances agent && peers.containsKey(agent.id())) {
+            peers.get(agent.id()).balances = true;
+            balance.met(now);
         } else if (message instanceof Next next) {
             hearNext(next, now);
         } else if (message instanceof Gone gone) {
@@ -238,14 +269,19 @@ public final class PlacementMachine {
         Set<Integer> keys = new HashSet<>(next.keys());
         if (isHere) {
             isNamed = true;
-            keys.forEach(key -> promised.put(key, plus(now, 2 * TURN_NANOS)));
+            keys.forEach(key -> promise(key, now));
         } else {
             Optional.ofNullable(peers.get(next.id())).ifPresent(peer -> peer.mustSpeak(now));
         }
         open.stream()
                 .filter(part -> part.stage == Stage.WAITS || part.stage == Stage.SETTLES)
-                .filter(part -> keys.contains(hash(part)))
+                .filter(part -> keys.contains(part.hash()))
                 .forEach(part -> actions.add(new Action.Defer(part.key, !isHere)));
+    }
+
+    /** Counts a key as this node's own, and keeps it here while it settles. */
+    void promise(int key, long now) {
+        promised.put(key, plus(now, 2 * TURN_NANOS));
     }
 
     // The next node for each key.
@@ -265,12 +301,16 @@ public final class PlacementMachine {
             }
             Peer next = part.stage == Stage.GIVES ? give(part, offer, now) : passOn(part, offer, now);
             if (next != null) {
-                chosen.computeIfAbsent(next, peer -> new ArrayList<>()).add(hash(part));
+                chosen.computeIfAbsent(next, peer -> new ArrayList<>()).add(part.hash());
             }
             wakeBy(offer.dueAt);
         }
         offers.keySet().retainAll(offered);
         describeAt = chosen.isEmpty() ? describeAt : plus(now, PAUSE_NANOS);
+        name(chosen);
+    }
+
+    void name(Map<Peer, List<Integer>> chosen) {
         chosen.forEach((next, keys) -> inParts(keys).forEach(some -> say(new Next(next.id, some))));
     }
 
@@ -283,9 +323,10 @@ public final class PlacementMachine {
             return null;
         }
         offer.dueAt = plus(now, TURN_NANOS / 2);
-        boolean isReady = offer.next != null && peers.get(offer.next.id) == offer.next && offer.next.wants(hash(part));
+        boolean isReady = offer.next != null && peers.get(offer.next.id) == offer.next && offer.next.wants(part);
         if (!isReady) {
-            offer.next = peers.size() < 2 ? null : best(part, Long.MIN_VALUE); // a single peer gets it anyway
+            // A single peer gets the key anyway, unless it is an agent that has not dealt its daemons yet.
+            offer.next = peers.size() < 2 && !isAgent ? null : best(part, Long.MIN_VALUE);
             if (offer.next != null) {
                 offer.next.singletons++;
             }
@@ -299,7 +340,7 @@ public final class PlacementMachine {
      */
     private @Nullable Peer passOn(Part part, Offer offer, long now) {
         if (offer.dueAt == Long.MIN_VALUE) {
-            boolean stays = promised.containsKey(hash(part)); // or nodes could pass the key back and forth
+            boolean stays = promised.containsKey(part.hash()); // or nodes could pass the key back and forth
             asks |= !stays && !peers.isEmpty();
             offer.dueAt = stays ? NEVER : plus(now, ANSWER_NANOS);
         }
@@ -308,7 +349,7 @@ public final class PlacementMachine {
         }
         offer.dueAt = NEVER;
         Peer next = best(part, offer.madeAt);
-        if (next == null || !isBetter(next, part)) {
+        if (next == null || !isBetter(next, part, singletons)) {
             return null;
         }
         next.singletons++;
@@ -318,21 +359,19 @@ public final class PlacementMachine {
     }
 
     private @Nullable Peer best(Part part, long heardSince) {
-        int key = hash(part);
-        return peers.values().stream()
-                .filter(peer -> peer.heardAt >= heardSince && peer.wants(key))
+        return best(part, peers.values().stream().filter(peer -> peer.heardAt >= heardSince)).orElse(null);
+    }
+
+    static Optional<Peer> best(Part part, Stream<Peer> among) {
+        return among.filter(peer -> peer.wants(part))
                 .min(Comparator.<Peer>comparingInt(peer -> part.where.rank(peer.name))
-                        .thenComparingInt(peer -> peer.singletons))
-                .orElse(null);
+                        .thenComparingInt(peer -> peer.singletons));
     }
 
-    private boolean isBetter(Peer peer, Part part) {
+    /** Whether {@code peer} suits the key better than this node, if this one has {@code own} singletons. */
+    boolean isBetter(Peer peer, Part part, int own) {
         int better = part.where.rank(name) - part.where.rank(peer.name);
-        return better > 0 || (better == 0 && peer.singletons + 1 < singletons);
-    }
-
-    private static int hash(Part part) {
-        return PlacementMessage.hash(part.key.toString());
+        return better > 0 || (better == 0 && peer.singletons + 1 < own);
     }
 
     private static List<List<Integer>> inParts(List<Integer> keys) {
@@ -353,7 +392,7 @@ public final class PlacementMachine {
         Set<Integer> keys = new HashSet<>(promised.keySet());
         open.stream()
                 .filter(part -> part.stage == Stage.RUNS || part.stage == Stage.SETTLES)
-                .forEach(part -> keys.add(hash(part)));
+                .forEach(part -> keys.add(part.hash()));
         return keys.size();
     }
 
@@ -369,21 +408,25 @@ public final class PlacementMachine {
         }
         List<Integer> keys = open.stream()
                 .filter(part -> part.stage != Stage.LEAVES && part.stage != Stage.GIVES)
-                .map(PlacementMachine::hash)
+                .map(Part::hash)
                 .sorted()
                 .toList();
-        boolean isNew = asks || isAsked || !keys.equals(saidKeys);
+        boolean isNew = asks || isAsked || isAgent != saidAgent || !keys.equals(saidKeys);
         if (isNew || singletons != saidSingletons) {
             say(new Has(id, name, singletons, asks));
         }
         if (isNew) {
             say(new Takes(id, true, keys.subList(0, Math.min(keys.size(), PlacementMessage.MOST_KEYS))));
             inParts(keys).stream().skip(1).forEach(more -> say(new Takes(id, false, more)));
+            if (isAgent) {
+                say(new Balances(id));
+            }
         }
         if (asks) {
             expectAnswers(now);
         }
         saidKeys = keys;
+        saidAgent = isAgent;
         saidSingletons = singletons;
         hasSpoken = true;
         asks = false;
@@ -398,6 +441,10 @@ public final class PlacementMachine {
     }
 
     private void say(PlacementMessage message) {
-        actions.add(new Action.Say(message));
+        act(new Action.Say(message));
+    }
+
+    void act(Action action) {
+        actions.add(action);
     }
 }

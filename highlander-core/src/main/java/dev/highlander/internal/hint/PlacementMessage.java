@@ -27,6 +27,9 @@ public sealed interface PlacementMessage {
      */
     record Takes(String id, boolean first, List<Integer> keys) implements PlacementMessage {}
 
+    /** The node is an agent, and takes part in the {@link Balance}. This follows its list of keys, and holds until the next list. */
+    record Balances(String id) implements PlacementMessage {}
+
     /** Names the node that should get {@code keys}, which are about to become free. */
     record Next(String id, List<Integer> keys) implements PlacementMessage {}
 
@@ -53,6 +56,9 @@ public sealed interface PlacementMessage {
         }
         if (message instanceof Next next) {
             return MessageCodec.message("next", next.id, packed(next.keys));
+        }
+        if (message instanceof Balances balances) {
+            return MessageCodec.message("balances", balances.id);
         }
         return MessageCodec.message("gone", ((Gone) message).id);
     }
@@ -87,6 +93,7 @@ public sealed interface PlacementMessage {
             case "has" -> new Has(words[1], words[2], Integer.parseInt(words[3]), words[4].equals("ask"));
             case "takes" -> new Takes(words[1], words[2].equals("first"), unpacked(words[3]));
             case "next" -> new Next(words[1], unpacked(words[2]));
+            case "balances" -> new Balances(words[1]);
             case "gone" -> new Gone(words[1]);
             default -> null;
         };

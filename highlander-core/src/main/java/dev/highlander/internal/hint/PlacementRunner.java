@@ -3,6 +3,7 @@ package dev.highlander.internal.hint;
 import dev.highlander.internal.hint.PlacementMachine.Action;
 import dev.highlander.internal.hint.PlacementMachine.Part;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
@@ -10,9 +11,11 @@ import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -119,8 +122,9 @@ public final class PlacementRunner {
         List<LocalSingleton> open = singletons.get();
         try {
             if (locks.condition().isReached()) {
-                decide(open);
-                next = machine.wakeAt();
+                boolean isReady = locks.condition().phase() == Condition.Phase.READY;
+                decide(open, isReady);
+                next = isReady ? machine.wakeAt() : Math.min(next, machine.wakeAt());
             } else {
                 machine.askAgain(); // takes effect when the lock service is reached again
             }
@@ -131,13 +135,14 @@ public final class PlacementRunner {
         }
     }
 
-    private void decide(List<LocalSingleton> open) {
+    /** An agent takes no part in the balance until it can get keys. */
+    private void decide(List<LocalSingleton> open, boolean isReady) {
         List<PlacementMessage> news = new ArrayList<>();
         for (PlacementMessage each = heard.poll(); each != null; each = heard.poll()) {
             news.add(each);
         }
         List<Part> parts = open.stream()
-                .map(each -> new Part(each.key(), each.placement(), each.stage()))
+                .map(each -> new Part(each.key(), each.placement(), each.stage(), isReady ? each.mobility() : Mobility.NONE))
                 .toList();
         carryOut(machine.on(news, parts, locks.time().nanos()), open);
     }
@@ -145,19 +150,24 @@ public final class PlacementRunner {
     private void carryOut(List<Action> actions, List<LocalSingleton> open) {
         List<PlacementMessage> said = new ArrayList<>();
         Map<Key, Boolean> deferred = new HashMap<>();
+        Set<Key> given = new HashSet<>();
         for (Action action : actions) {
             if (action instanceof Action.Say say) {
                 said.add(say.what());
             } else if (action instanceof Action.Defer defer) {
                 deferred.put(defer.key(), defer.begins());
+            } else if (action instanceof Action.Give give) {
+                given.add(give.key());
             }
         }
         locks.messages().ifPresent(nodes -> MessageCodec.send(nodes, PlacementMessage.write(said)));
-        if (!deferred.isEmpty()) {
+        if (!deferred.isEmpty() || !given.isEmpty()) {
             open.forEach(each -> {
                 Boolean begins = deferred.get(each.key());
                 if (begins != null) {
                     each.defer(begins ? PlacementMachine.TURN_NANOS : 0);
+                } else if (given.contains(each.key())) {
+                    each.makeWay(Balance.HEARING_NANOS);
                 }
             });
         }

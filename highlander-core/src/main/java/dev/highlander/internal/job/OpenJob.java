@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class OpenJob {
     /** Even without a grace and a takeover, a busy machine must not lose ticks. */
     private static final long LEAST_LATE_MILLIS = 5_000;
+    /** A move ends long before this time, even on a slow lock service. */
+    private static final long MOVE_MILLIS = 20_000;
 
     private final JobBook book;
     private final Key key;
@@ -97,6 +99,16 @@ public final class OpenJob {
     /** Whether a term of this node runs the job. */
     public boolean isHere() {
         return runner != null;
+    }
+
+    /** Whether the job could move to another node now, without delaying a run. */
+    public boolean isIdle() {
+        JobRecord record = shown;
+        return runner != null
+                && (book.isAbsent() || book.problem().isEmpty())
+                && record.open().isEmpty()
+                && record.retryAt() == JobRecord.NEVER
+                && record.due() - now() > MOVE_MILLIS;
     }
 
     public boolean isPaused() {

@@ -2,6 +2,7 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
 import dev.highlander.TermStart;
+import dev.highlander.internal.hint.Mobility;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
 
@@ -9,13 +10,14 @@ import dev.highlander.supervisor.ChildSpec;
  * Declares a child to be a job of {@code highlander agent}. The recipe is unwrapped when the singleton opens.
  *
  * @param file names one job file on one machine
+ * @param mobility {@code BUSY} for a scheduled job, and {@code OPENS} or {@code STAYS} for a daemon
  */
-public record OfAgent(TermStart recipe, String file) implements TermStart {
+public record OfAgent(TermStart recipe, String file, Mobility mobility) implements TermStart {
 
     /** {@code child} must have a recipe that needs a term. */
-    public static ChildSpec wrap(ChildSpec child, String file) {
+    public static ChildSpec wrap(ChildSpec child, String file, Mobility mobility) {
         StartWithTerm start = (StartWithTerm) child.start();
-        return child.start(new StartWithTerm(child.id(), new OfAgent(start.recipe(), file)));
+        return child.start(new StartWithTerm(child.id(), new OfAgent(start.recipe(), file, mobility)));
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.highlander.SingletonListener;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Term;
-import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition.Problem;
@@ -49,21 +48,15 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     @Override
     public List<JobStatus> jobs() {
-        return openJobs().stream().map(OpenJob::status).toList();
+        return runner.jobs().stream().map(OpenJob::status).toList();
     }
 
     @Override
     public Optional<JobStatus> job(String name) {
-        return openJobs().stream()
+        return runner.jobs().stream()
                 .filter(job -> job.spec().name().equals(name))
                 .findFirst()
                 .map(OpenJob::status);
-    }
-
-    private List<OpenJob> openJobs() {
-        return runner.spec().start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart jobs
-                ? jobs.open()
-                : List.of();
     }
 
     @Override

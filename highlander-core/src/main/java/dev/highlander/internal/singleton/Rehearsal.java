@@ -4,6 +4,7 @@ import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.TermTask;
 import dev.highlander.Transition;
+import dev.highlander.internal.hint.Mobility;
 import dev.highlander.internal.hint.Placement;
 import dev.highlander.internal.singleton.RestartPolicy.Intensity;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
@@ -97,7 +98,7 @@ final class Rehearsal implements Locks, SingletonListener {
 
     /** Returns at once. The future completes when the singleton is closed. */
     CompletableFuture<Exit> run() {
-        runner.open(new OpenSingleton(runner), List.of(this));
+        runner.open(new OpenSingleton(runner), List.of(this), Mobility.NONE);
         return runner.ended();
     }
 

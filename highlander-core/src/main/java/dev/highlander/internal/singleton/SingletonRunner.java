@@ -7,11 +7,14 @@ import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.internal.hint.LocalSingleton;
+import dev.highlander.internal.hint.Mobility;
 import dev.highlander.internal.hint.MoveMessage;
 import dev.highlander.internal.hint.Placement;
 import dev.highlander.internal.hint.PlacementMachine;
 import dev.highlander.internal.hint.PlacementRunner;
 import dev.highlander.internal.hint.ReportedLocation;
+import dev.highlander.internal.job.JobsStart;
+import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
@@ -60,6 +63,9 @@ public final class SingletonRunner implements Child, LocalSingleton {
      */
     private static final Set<SingletonRunner> WITH_CHILD = ConcurrentHashMap.newKeySet();
 
+    /** A daemon of an agent claims its key after this time, even if it was not dealt. */
+    private static final long LONGEST_OPENING_NANOS = 60_000_000_000L;
+
     private final Key key;
     private final ChildSpec spec;
     private final Locks locks;
@@ -88,6 +94,9 @@ public final class SingletonRunner implements Child, LocalSingleton {
     private @Nullable List<Action> postponed;
     /** Whether the child is being stopped so that any other node gets the key. */
     private boolean gives;
+
+    private volatile Mobility mobility = Mobility.NONE;
+    private volatile boolean isMovedByHand;
 
     private long toldProgressOf = Long.MIN_VALUE;
     private volatile State state = State.STANDBY;
@@ -125,14 +134,20 @@ public final class SingletonRunner implements Child, LocalSingleton {
         this.label = label == null ? null : new LabelKeeper(label, key, locks.time(), threads, reporter);
     }
 
-    public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners) {
+    public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners, Mobility first) {
         reporter.opened(spec, asUsersSeeIt, listeners);
         if (label != null) {
             decisions.execute(label::begin);
         }
         opened = true;
         int betterRanks = placement.rank(locks.node().name());
-        if (betterRanks > 0) {
+        mobility = first == Mobility.OPENS ? Mobility.STAYS : first;
+        if (first == Mobility.OPENS) {
+            decisions.execute(() -> {
+                defer(LONGEST_OPENING_NANOS);
+                mobility = first;
+            });
+        } else if (betterRanks > 0) {
             // Nodes of a better rank may be starting, too.
             decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS));
         }
@@ -155,7 +170,35 @@ public final class SingletonRunner implements Child, LocalSingleton {
 
     @Override
     public void defer(long nanos) {
+        endOpening();
         handle(new Event.Deferral(Time.plus(locks.time().nanos(), nanos)));
+    }
+
+    private void endOpening() {
+        if (mobility == Mobility.OPENS) {
+            mobility = Mobility.STAYS;
+        }
+    }
+
+    @Override
+    public Mobility mobility() {
+        Mobility given = mobility;
+        if (given != Mobility.BUSY) {
+            return given;
+        }
+        boolean isIdle = state == State.RUNNING && jobs().stream().allMatch(OpenJob::isIdle);
+        return isMovedByHand ? Mobility.STAYS : isIdle ? Mobility.IDLE : Mobility.BUSY;
+    }
+
+    @Override
+    public void movesByHand() {
+        isMovedByHand = true;
+    }
+
+    List<OpenJob> jobs() {
+        return spec.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart jobs
+                ? jobs.open()
+                : List.of();
     }
 
     @Override
@@ -617,8 +660,10 @@ public final class SingletonRunner implements Child, LocalSingleton {
 
     private void changed(Action.Changed changed) {
         OptionalLong token = token(changed.to());
+        endOpening();
         if (!changed.to().hasChild()) {
             endTerm();
+            isMovedByHand &= child == null;
             child = null;
             WITH_CHILD.remove(this);
         }

@@ -23,6 +23,7 @@ class PlacementMessageTest {
     private static Map<String, PlacementMessage> meanings() {
         int relay = PlacementMessage.hash("mail-relay");
         Map<String, PlacementMessage> all = new TreeMap<>();
+        all.put("balances 7", new PlacementMessage.Balances("7"));
         all.put("gone 7", new Gone("7"));
         all.put("has 7 node%3A7 12 ask", new Has("7", "node:7", 12, true));
         all.put("has 7 node%3A7 12 tell", new Has("7", "node:7", 12, false));
