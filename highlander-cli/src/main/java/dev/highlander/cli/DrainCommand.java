@@ -2,6 +2,7 @@ package dev.highlander.cli;
 
 import dev.highlander.Request;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "drain",
@@ -22,7 +23,15 @@ import picocli.CommandLine.Command;
         },
         footer = "  highlander drain web-1")
 final class DrainCommand extends StandstillCommand.OfNode {
+    @Option(names = "--now", order = 2, description = "Stop the scheduled runs of an agent, instead of letting them finish.")
+    private boolean now;
+
     DrainCommand() {
         super(Request::drain);
+    }
+
+    @Override
+    boolean hurries() {
+        return now;
     }
 }

@@ -14,6 +14,11 @@ abstract class RequestCommand extends PlaceCommand {
     /** The request that the command line describes. */
     abstract Request request();
 
+    /** Whether agents should stop their scheduled runs. */
+    boolean hurries() {
+        return false;
+    }
+
     static Key given(@Nullable Key key) {
         if (key == null) {
             throw FailedException.usage("There is no key. Give one, such as mail-relay.");
@@ -31,7 +36,7 @@ abstract class RequestCommand extends PlaceCommand {
         }
         String asker = System.getProperty("user.name") + " on " + Node.here().lastingName();
         Place place = place();
-        Receipt receipt = place.request(request, asker);
+        Receipt receipt = place.request(request, asker, hurries());
         if (receipt.succeeded()) {
             out.println(receipt.message());
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {

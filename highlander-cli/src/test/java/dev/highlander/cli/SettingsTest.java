@@ -92,6 +92,7 @@ class SettingsTest {
             Map.entry("to", List.of("null", "a", "b")),
             Map.entry("only-address", List.of("false", "true", "false")),
             Map.entry("force", List.of("false", "true", "false")),
+            Map.entry("now", List.of("false", "true", "false")),
             Map.entry("http", List.of("null", "8080", "0.0.0.0:8081")),
             Map.entry("log", List.of("text", "json", "text")),
             Map.entry("verbose", List.of("[]", "1", "2")),

@@ -2,6 +2,7 @@ package dev.highlander.cli.agent;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.Standstill;
 import dev.highlander.cli.guard.AgentGuards;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.jobfile.JobFile;
@@ -213,6 +214,21 @@ public final class Agent {
                 .join();
         parts.locks.close(); // only now, because the last output needs the connection
         parts.guards.close();
+    }
+
+    /** Stops the scheduled runs, if this agent obeys a drain of {@code node}. Returns at once. */
+    void hurry(String node) {
+        stoppers.execute(() -> {
+            List<Slot> all;
+            synchronized (this) {
+                all = List.copyOf(slots.values());
+            }
+            if (all.stream()
+                    .flatMap(slot -> slot.singleton.standstill().stream())
+                    .anyMatch(what -> what.kind() == Standstill.Kind.NODE && what.name().equals(node))) {
+                all.forEach(slot -> slot.job.hurry());
+            }
+        });
     }
 
     /** Whether the file has a schedule for {@code key}, or a run of an earlier file may still go on. */

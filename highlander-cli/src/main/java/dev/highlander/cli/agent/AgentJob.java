@@ -179,6 +179,10 @@ final class AgentJob implements ScheduledCommand.Listener {
         }
     }
 
+    void hurry() {
+        Optional.ofNullable(scheduled).ifPresent(ScheduledCommand::hurry);
+    }
+
     /** Call this after the end of the singleton. Blocks for the last script, and completes after the last ping and output. */
     CompletableFuture<?> finish() {
         launch.drain(OUTPUT_NANOS);

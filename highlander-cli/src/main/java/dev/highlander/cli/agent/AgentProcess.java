@@ -6,6 +6,7 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.LogSetup;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.place.Hurry;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.ConditionNarrator;
@@ -81,6 +82,9 @@ public final class AgentProcess {
         if (server != null && metrics != null) {
             page.addTo(metrics);
             server.show(page, metrics);
+        }
+        if (!how.storedRequestsOnly()) {
+            var unused = locks.messages().map(nodes -> nodes.listen(text -> Hurry.nodeIn(text).ifPresent(agent::hurry)));
         }
         reload(agent, () -> first);
         if (!Signals.handle("HUP", signal -> reload(agent, () -> JobFile.read(file, account.isRoot())))) {

@@ -39,6 +39,7 @@ final class ScheduledCommand implements JobTask {
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
 
     private volatile boolean agentEnds;
+    private volatile boolean isHurried;
 
     /** Hears of each run, on its thread. */
     interface Listener {
@@ -68,6 +69,12 @@ final class ScheduledCommand implements JobTask {
         wake.complete(null);
     }
 
+    /** Stops the present run, for a drain that must not wait. */
+    void hurry() {
+        isHurried = true;
+        wake.complete(null);
+    }
+
     @Override
     public void run(Run run) throws Exception {
         boolean succeeded = false;
@@ -82,6 +89,7 @@ final class ScheduledCommand implements JobTask {
 
     private void once(Run run) throws Exception {
         CompletableFuture<Void> woken = new CompletableFuture<>();
+        isHurried = false;
         wake = woken;
         command.whenUnguarded(() -> woken.complete(null));
         long beganNanos = System.nanoTime();
@@ -107,7 +115,7 @@ final class ScheduledCommand implements JobTask {
             narrator.mention("the run has succeeded" + after);
         } else if (exit.kind() == Kind.STOPPED) {
             narrator.say("the run was stopped" + after);
-            throw new CutShortException(agentEnds ? "its agent was stopped" : "its guard was killed, or has killed it");
+            throw new CutShortException(agentEnds ? "its agent was stopped" : isHurried ? "its node was drained with --now" : "its guard was killed, or has killed it");
         } else {
             narrator.say("the run has failed with status " + status + after);
             throw new CommandFailedException(launch.program(), status);

@@ -50,6 +50,7 @@ public final class OptionNames {
             "namespace",
             "node",
             "not-replicated",
+            "now",
             "on-change",
             "on-loss",
             "once-per",

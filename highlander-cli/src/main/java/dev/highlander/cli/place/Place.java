@@ -23,6 +23,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import dev.highlander.lock.Subscription;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockService.Visit;
@@ -144,14 +145,17 @@ public final class Place {
         });
     }
 
-    /** Sends an operator's request, and waits for its effect. */
-    public Receipt request(Request request, String asker) {
+    /** Sends an operator's request, and waits for its effect. A drain that {@code hurries} also stops the scheduled runs of agents. */
+    public Receipt request(Request request, String asker, boolean hurries) {
         Survey survey = ask(() -> Survey.of(directory()));
         return talk((nodes, notes, patience) -> {
             Requester requester = new Requester(nodes, notes, asker, Node.here().name(), patience);
-            return request.action() == Request.Action.RUN_NOW
-                    ? RunNow.request(request, service, requester, survey)
-                    : requester.request(request, survey);
+            Subscription hurry = hurries ? Hurry.repeat(nodes, request.name()) : () -> {};
+            try (hurry) {
+                return request.action() == Request.Action.RUN_NOW
+                        ? RunNow.request(request, service, requester, survey)
+                        : requester.request(request, survey);
+            }
         });
     }
 

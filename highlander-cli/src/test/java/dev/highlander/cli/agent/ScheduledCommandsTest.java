@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.highlander.cli.Wrapper;
+import dev.highlander.cli.guard.Tree;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -106,6 +107,21 @@ class ScheduledCommandsTest extends Agents {
         agent.signal("TERM");
         assertThat(agent.await()).isZero();
         awaitHistory("slow", "succeeded", "lost", "its agent was stopped");
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_drain_with_now_stops_a_run() throws Exception {
+        write("long: {shell: 'echo up $$; exec sleep 600', " + SELDOM + "}");
+        Wrapper agent = agent("a");
+        startByHand("long");
+        ProcessHandle run = processOf(agent.awaitOut("long: up"));
+
+        await().atMost(2, TimeUnit.MINUTES) // a busy agent may answer too late
+                .untilAsserted(() -> assertThat(askHere("drain", "a", "--now")).contains("a is drained"));
+
+        assertThat(Tree.lives(run)).isFalse();
+        assertThat(askHere("history", "--key", "long")).contains("lost", "drained with --now");
     }
 
     /** The run went on, and the timer of the dead guard killed it later without a word. */

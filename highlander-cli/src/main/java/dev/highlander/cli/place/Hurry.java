@@ -1,0 +1,35 @@
+package dev.highlander.cli.place;
+
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Subscription;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The text of {@code drain --now}. It asks an agent to stop its scheduled runs, and has no effect unless that agent is drained. The
+ * asker repeats it while it waits for the drain.
+ */
+public final class Hurry {
+    private static final String FIRST = "agent-hurry";
+
+    private Hurry() {}
+
+    /** Returns the name of the drained node, or nothing for any other text. */
+    public static Optional<String> nodeIn(String text) {
+        return text.startsWith(FIRST + " ")
+                ? MessageCodec.read(text, words -> words[1]).stream().findFirst()
+                : Optional.empty();
+    }
+
+    /** Sends the text every second, until the result is closed. */
+    static Subscription repeat(Messages nodes, String node) {
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(work -> Daemons.thread("highlander-hurry", work));
+        var unused = timer.scheduleWithFixedDelay(() -> nodes.send(MessageCodec.message(FIRST, node)), 0, 1, TimeUnit.SECONDS);
+        return timer::shutdown;
+    }
+}
