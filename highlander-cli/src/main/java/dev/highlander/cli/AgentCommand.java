@@ -16,6 +16,7 @@ import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.HttpOptions;
 import dev.highlander.cli.run.StatusServer;
+import dev.highlander.spi.Listen;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -139,7 +140,7 @@ final class AgentCommand extends PlaceCommand {
     private int run(Path path, JobFile jobs, Account account) throws InterruptedException {
         where.refuseLedger(how);
         how.needJobRecords();
-        Place place = where.place(environment, how);
+        Place place = where.place(environment, how, Listen.OFF, guards::ignore);
         Narrator narrator = new Narrator(
                 err, false, logging.format(), Map.of("node", how.node().name()), quiet);
         StatusServer server = http.open(narrator);

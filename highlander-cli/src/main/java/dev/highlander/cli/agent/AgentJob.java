@@ -52,7 +52,7 @@ final class AgentJob implements ScheduledCommand.Listener {
         this.parts = parts;
         this.narrator = parts.narrator().about(job.key().toString());
         this.surroundings = new JobSurroundings(setup, parts, narrator, this::holds);
-        this.launch = job.child().launch(job.words(), surroundings);
+        this.launch = job.child().launch(job.program(), job.words(), surroundings);
         GuardedCommand.Task task = new GuardedCommand.Task(
                 job.key(),
                 parts.place().scope(job.key(), parts.locks()),

@@ -1,6 +1,7 @@
 package dev.highlander.cli.agent;
 
 import dev.highlander.Highlander;
+import dev.highlander.Reason;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.Transition;
@@ -42,6 +43,7 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
             narrator.mention("stopping " + program, details);
         } else if (!end.isEmpty()) {
             narrator.say(
+                    change.reason() == Reason.COMPLETED ? "WARN" : "ERROR",
                     end
                             + (change.to() == State.CLOSED
                                     ? ", and not wanted here again"

@@ -117,7 +117,7 @@ final class ScheduledCommand implements JobTask {
             narrator.say("the run was stopped" + after);
             throw new CutShortException(agentEnds ? "its agent was stopped" : isHurried ? "its node was drained with --now" : "its guard was killed, or has killed it");
         } else {
-            narrator.say("the run has failed with status " + status + after);
+            narrator.say("ERROR", "the run has failed with status " + status + after, Map.of());
             throw new CommandFailedException(launch.program(), status);
         }
     }
@@ -130,7 +130,7 @@ final class ScheduledCommand implements JobTask {
             return command.start(
                     run.term(), Map.of("HIGHLANDER_TICK", tick, "HIGHLANDER_ATTEMPT", Integer.toString(run.attempt())));
         } catch (IOException e) {
-            narrator.say(launch.program() + " could not be started: " + e.getMessage());
+            narrator.say("ERROR", launch.program() + " could not be started: " + e.getMessage(), Map.of());
             throw e;
         }
     }

@@ -4,6 +4,7 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Lease;
+import dev.highlander.spi.Listen;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -23,11 +24,22 @@ public final class AgentGuards {
                     + " namespace. Default: auto, which is cgroup if available, and otherwise portable.")
     private GuardChoice choice = GuardChoice.AUTO;
 
+    /** The configuration file of a machine may have this option for {@code highlander run}. */
+    @Option(names = "--listen", paramLabel = "WHERE", hidden = true)
+    private Listen listen = Listen.OFF;
+
     private final SharedScan scan = new SharedScan();
     private Map<String, String> environment = Map.of();
     private Duration margin = Duration.ZERO;
     private volatile Enclosures kind = cookie -> Enclosure.NONE;
+    private Consumer<String> warnings = text -> {};
     private @Nullable SharedGuard present;
+
+    /** Notes the setting {@code listen} of a URL for the warning of {@link #start}, and turns it off. */
+    public Listen ignore(Listen configured) {
+        listen = configured;
+        return Listen.OFF;
+    }
 
     /**
      * Starts the first guard. Call this before any other process is started.
@@ -40,6 +52,11 @@ public final class AgentGuards {
             throw FailedException.usage(
                     "The agent can't put its jobs into namespaces. Give --guard-by auto, cgroup or portable.");
         }
+        if (listen.isOn()) {
+            narrator.say("the setting listen is ignored, because the agent has no certificates of death."
+                    + " After a crash, the next holder waits for the settle.");
+        }
+        warnings = narrator::say;
         environment = variables;
         margin = Duration.ofNanos(lease.margin());
         kind = choice.enclosures(environment);
@@ -58,6 +75,11 @@ public final class AgentGuards {
 
     private SharedGuard made() throws IOException, InterruptedException {
         Guard guard = ShellGuard.start(environment);
+        guard.failed().thenAccept(how -> {
+            if (how.equals(Guard.KILLED)) {
+                warnings.accept("the guard was killed; the next command starts under a new one");
+            }
+        });
         try {
             return new SharedGuard(guard, new NestedEnclosures(kind, scan), margin);
         } catch (IOException e) {

@@ -38,6 +38,14 @@ public record JobDefinition(
         List<String> avoidedNodes,
         boolean keepsOutput,
         Optional<Timing> timing) {
+    /** The name of the command in messages. The text of a script may hold secrets, and the name of its shell says nothing. */
+    public String program() {
+        boolean isScript = words.size() == 3
+                && words.get(0).matches("(.*/)?(ba|da|k|z)?sh")
+                && words.get(1).equals("-c");
+        return isScript ? "the script" : words.get(0);
+    }
+
     /** The settings of a scheduled command. See {@link JobSpec}. */
     public record Timing(
             Schedule schedule,

@@ -11,10 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Writes a log event as one line. A stack trace follows the line in text, and is a field in JSON. */
 final class LogEncoder extends EncoderBase<ILoggingEvent> {
     private static final byte[] NOTHING = {};
+    /** A line of core about one job. The job of an agent is named after its key. */
+    private static final Pattern ABOUT_A_JOB =
+            Pattern.compile("(?s)The job (.+?) ((?:is|has|skips|does|runs|tries) .*)");
 
     private final LogFormat format;
 
@@ -26,22 +31,28 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
     public byte[] encode(ILoggingEvent event) {
         IThrowableProxy thrown = event.getThrowableProxy();
         String stack = thrown == null ? "" : ThrowableProxyUtil.asString(thrown);
-        return format == LogFormat.JSON
-                ? (JsonLine.of(
-                                        event.getInstant(),
-                                        event.getLevel().toString(),
-                                        event.getLoggerName(),
-                                        event.getFormattedMessage(),
-                                        Map.of("thread", event.getThreadName()),
-                                        stack)
-                                + "\n")
-                        .getBytes(StandardCharsets.UTF_8)
-                : (PrintableText.escaped(text(event)) + "\n" + PrintableText.stack(stack))
-                        .getBytes(Charset.defaultCharset());
+        Matcher job = ABOUT_A_JOB.matcher(event.getFormattedMessage());
+        boolean isAboutJob = event.getLoggerName().equals(Logging.JOBS) && job.matches();
+        if (format == LogFormat.JSON) {
+            String line = JsonLine.of(
+                    event.getInstant(),
+                    event.getLevel().toString(),
+                    event.getLoggerName(),
+                    event.getFormattedMessage(),
+                    isAboutJob
+                            ? Map.of("thread", event.getThreadName(), "key", job.group(1))
+                            : Map.of("thread", event.getThreadName()),
+                    stack);
+            return (line + "\n").getBytes(StandardCharsets.UTF_8);
+        }
+        String text = isAboutJob ? "highlander: " + job.group(1) + ": the job " + job.group(2) : text(event);
+        return (PrintableText.escaped(text) + "\n" + PrintableText.stack(stack)).getBytes(Charset.defaultCharset());
     }
 
     private static String text(ILoggingEvent event) {
-        if (Logging.ALWAYS_SHOWN.contains(event.getLoggerName()) && event.getLevel() == Level.INFO) {
+        String logger = event.getLoggerName();
+        if (event.getLevel().isGreaterOrEqual(Level.INFO)
+                && (Logging.ALWAYS_SHOWN.contains(logger) || logger.equals(Logging.JOBS))) {
             return "highlander: " + event.getFormattedMessage(); // same form as the narrator's lines
         }
         return DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)

@@ -19,6 +19,9 @@ public final class Logging {
     /** The loggers that are shown without {@code -v}: requests of other nodes and operators, and advice on settings. */
     static final List<String> ALWAYS_SHOWN = List.of("dev.highlander.requests", "dev.highlander.advice");
 
+    /** The logger of jobs, whose warnings are shown without {@code -v}. They name each tick that does not run. */
+    static final String JOBS = "dev.highlander.job";
+
     static final ZoneId ZONE = ZoneId.systemDefault();
 
     @Option(

@@ -82,8 +82,10 @@ public final class Narrator implements AutoCloseable {
 
     /** Calls {@link #say} for trouble, and otherwise {@link #mention}. */
     public void tell(boolean isTrouble, String text, Map<String, ?> details) {
-        if (isTrouble || !quiet) {
+        if (isTrouble) {
             say(text, details);
+        } else {
+            mention(text, details);
         }
     }
 
@@ -94,7 +96,7 @@ public final class Narrator implements AutoCloseable {
 
     public void mention(String text, Map<String, ?> details) {
         if (!quiet) {
-            say(text, details);
+            say("INFO", text, details);
         }
     }
 
@@ -102,13 +104,18 @@ public final class Narrator implements AutoCloseable {
         say(text, Map.of());
     }
 
-    /** Only JSON lines show the {@code details}. */
+    /** Reports a warning. */
     public void say(String text, Map<String, ?> details) {
+        say("WARN", text, details);
+    }
+
+    /** Writes a line, even if the narrator is quiet. Only JSON lines show the {@code level} and the {@code details}. */
+    public void say(String level, String text, Map<String, ?> details) {
         thread.execute(() -> {
             Map<String, Object> all = new LinkedHashMap<>(always);
             all.putAll(details);
             eraseLine();
-            err.println(format.line("INFO", prefix + text, all));
+            err.println(format.line(level, prefix + text, all));
         });
     }
 
@@ -136,7 +143,7 @@ public final class Narrator implements AutoCloseable {
             stopTicking();
             ticks = terminal
                     ? every(first, Duration.ofSeconds(1), () -> rewriteLine(countdown.left(System.nanoTime())))
-                    : thread.schedule(() -> say(countdown.announcement()), first.toMillis(), TimeUnit.MILLISECONDS);
+                    : thread.schedule(() -> mention(countdown.announcement()), first.toMillis(), TimeUnit.MILLISECONDS);
         });
     }
 

@@ -270,7 +270,7 @@ public final class ChildOptions implements Settings.Aware {
             var unused = Command.of(words.toArray(new String[0])); // checks the words
             Program.check(words.get(0), environment);
             return new Launch(
-                    words,
+                    words.get(0),
                     IgnoredSignals.find(environment).before(words, environment),
                     new Inherited(withheld),
                     lineAwaited());
@@ -280,8 +280,8 @@ public final class ChildOptions implements Settings.Aware {
     }
 
     /** Prepares the launch of a job of the agent. */
-    public Launch launch(List<String> words, Surroundings surroundings) {
-        return new Launch(words, words, surroundings, lineAwaited());
+    public Launch launch(String name, List<String> words, Surroundings surroundings) {
+        return new Launch(name, words, surroundings, lineAwaited());
     }
 
     private String lineAwaited() {

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports each problem of the lock service once, and reports its end. */
 public final class ConditionNarrator {
+    private static final String USABLE = "the lock service can be used again";
+
     private final Narrator narrator;
     private boolean troubled;
     private @Nullable Problem problem;
@@ -24,7 +26,11 @@ public final class ConditionNarrator {
             narrator.tell(!isFirstWait, present.toString(), Map.of("code", present.code()));
             problem = present;
         } else if (condition.phase() == Condition.Phase.READY && problem != null) {
-            narrator.tell(troubled, "the lock service can be used again", Map.of());
+            if (troubled) {
+                narrator.say("INFO", USABLE, Map.of());
+            } else {
+                narrator.mention(USABLE);
+            }
             troubled = false;
             problem = null;
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Prepares the process of a command: its arguments, its standard streams, and its environment. */
 public final class Launch {
-    private final List<String> words;
+    private final String program;
     private final List<String> process;
     private final Surroundings surroundings;
     private final String lineAwaited;
@@ -20,18 +20,19 @@ public final class Launch {
     /**
      * Describes one command, which may be started many times.
      *
-     * @param process the program and arguments to start: {@code words}, perhaps behind a prefix
+     * @param program the name of the command in messages
+     * @param process the program and arguments to start, perhaps behind a prefix
      * @param lineAwaited a text to search for in the command's output; empty for none
      */
-    Launch(List<String> words, List<String> process, Surroundings surroundings, String lineAwaited) {
-        this.words = List.copyOf(words);
+    Launch(String program, List<String> process, Surroundings surroundings, String lineAwaited) {
+        this.program = program;
         this.process = List.copyOf(process);
         this.surroundings = surroundings;
         this.lineAwaited = lineAwaited;
     }
 
     public String program() {
-        return words.get(0);
+        return program;
     }
 
     public boolean awaitsLine() {

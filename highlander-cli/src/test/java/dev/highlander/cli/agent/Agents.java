@@ -1,6 +1,7 @@
 package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.cli.InProcess;
 import dev.highlander.cli.Wrapper;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +103,15 @@ public abstract class Agents {
     /** Like {@link #ask}, but in this JVM, which is cheaper. Returns the output on one line, with single blanks. */
     protected final String askHere(String... words) {
         return InProcess.output(variables, 0, words);
+    }
+
+    protected final void startByHand(String key) {
+        await().atMost(2, TimeUnit.MINUTES).until(() -> highlander("start", key).await() == 0);
+    }
+
+    protected final void awaitHistory(String key, String... words) {
+        await().atMost(2, TimeUnit.MINUTES)
+                .untilAsserted(() -> assertThat(ask("history", "--key", key)).contains(words));
     }
 
     /** The process whose id ends a line. */

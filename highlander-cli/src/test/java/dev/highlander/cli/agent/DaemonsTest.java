@@ -78,7 +78,7 @@ class DaemonsTest extends Agents {
         Wrapper agent = agent("a");
         ProcessHandle quiet = processOf(agent.awaitOut("quiet: up"));
         agent.awaitErr("lines of output are left out of the log");
-        agent.awaitErr("killer: /bin/sh ended with status 143");
+        agent.awaitErr("killer: the script ended with status 143");
 
         Files.createFile(directory.resolve("go"));
 

@@ -37,15 +37,6 @@ class ScheduledCommandsTest extends Agents {
         return monitor;
     }
 
-    private void startByHand(String key) {
-        await().atMost(2, TimeUnit.MINUTES).until(() -> highlander("start", key).await() == 0);
-    }
-
-    private void awaitHistory(String key, String... words) {
-        await().atMost(2, TimeUnit.MINUTES)
-                .untilAsserted(() -> assertThat(ask("history", "--key", key)).contains(words));
-    }
-
     @Test
     void a_failed_run_has_its_status_its_output_and_its_pings() throws Exception {
         HttpServer monitor = monitor();
@@ -73,13 +64,15 @@ class ScheduledCommandsTest extends Agents {
     @Test
     @Tag("thorough")
     void a_run_that_ignores_its_time_limit_is_killed() throws Exception {
-        write("hangs: {shell: 'trap \"\" TERM; echo $$; sleep 600', time-limit: 3s, grace: 200ms, " + SELDOM + "}");
+        write("hangs: {shell: 'trap \"\" TERM; echo $$; sleep 600', time-limit: 3s, grace: 6s, " + SELDOM + "}");
         Wrapper agent = agent("a");
         startByHand("hangs");
 
         agent.awaitErr("hangs: the run was stopped");
 
         assertThat(agent.awaitErr("did not end within its grace")).contains("hangs: ");
+        assertThat(agent.awaitErr("has reached the time limit")).startsWith("highlander: hangs: the job is ");
+        assertThat(agent.err()).allMatch(line -> line.startsWith("highlander: ") && !line.contains("overdue"));
         awaitHistory("hangs", "timed_out");
     }
 

@@ -54,7 +54,7 @@ class LateListenersTest {
         Path changes = directory.resolve("changes");
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         Narrator narrator = new Narrator(new PrintStream(log, true), false, LogFormat.TEXT, Map.of());
-        Launch launch = new Launch(List.of("job"), List.of("job"), new Inherited(Set.of()), "");
+        Launch launch = new Launch("job", List.of("job"), new Inherited(Set.of()), "");
         ChangeHook hook = new ChangeHook("echo $HIGHLANDER_CHANGE >>" + changes, launch, narrator);
         StubCommand command = new StubCommand();
         Run run = new Run(

@@ -26,7 +26,7 @@ class ManyChecksTest {
     @Test
     void nothing_is_kept_of_a_script_that_has_ended() throws Exception {
         Path log = Files.createFile(directory.resolve("log"));
-        Launch launch = new Launch(List.of("true"), List.of("true"), new Inherited(Set.of()), "");
+        Launch launch = new Launch("true", List.of("true"), new Inherited(Set.of()), "");
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
         new Readiness(new ReadyWhen.Check("echo looked >>'" + log + "'; false"), launch).await("command", ready);

@@ -41,7 +41,7 @@ class ReadyChildTest {
     private ReadyChild child(Duration limit, Duration grace) {
         Readiness readiness = new Readiness(
                 new ReadyWhen.Check("test -e " + file()),
-                new Launch(List.of("job"), List.of("job"), new Inherited(Set.of()), ""));
+                new Launch("job", List.of("job"), new Inherited(Set.of()), ""));
         return new ReadyChild(command, "job", readiness, limit, grace);
     }
 

@@ -86,7 +86,7 @@ final class JobLog {
                 status.running()
                         .map(run ->
                                 "is overdue, because its run of " + run.began().orElse(run.tick()) + " on " + run.node()
-                                        + " has not ended. If it hangs, a thread dump of that node shows where.")
+                                        + " has not ended. Check on that node whether it hangs.")
                         .orElseGet(
                                 () -> "is overdue: its tick of "
                                         + status.next().map(Instant::toString).orElse("")

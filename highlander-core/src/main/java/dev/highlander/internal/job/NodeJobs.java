@@ -4,6 +4,7 @@ import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -180,10 +181,17 @@ public final class NodeJobs {
             long now = locks.time().nanos();
             boolean isRefused =
                     locks.condition().phase() == Condition.Phase.REFUSED; // it knows nothing, and has logged why
-            if (status.overdue() && !isRefused && now >= remindAt.getOrDefault(job.id(), 0L)) {
+            if (status.overdue() && !isRefused && !isEnding(status) && now >= remindAt.getOrDefault(job.id(), 0L)) {
                 remindAt.put(job.id(), Time.plus(now, REMINDER_NANOS));
                 JobLog.overdue(job.label(), status);
             }
+        }
+
+        /** A run may take a while to end after its time limit. The log has its own line for that, until a tick has to wait. */
+        private boolean isEnding(JobStatus status) {
+            return status.running().isPresent()
+                    && status.history().get(0).outcome() == RunRecord.Outcome.TIMED_OUT
+                    && status.next().filter(locks.time().instant()::isAfter).isEmpty();
         }
 
         /** Called on the thread of the lock service. */
