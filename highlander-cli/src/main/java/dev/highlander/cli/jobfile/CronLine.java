@@ -23,8 +23,8 @@ record CronLine(String schedule, String user, String script, List<String> input)
 
     /** Words that stand before the program that matters. */
     private static final Pattern PREFIX = Pattern.compile(
-            "if|then|else|[!{]|exec|env|nice|ionice|nohup|timeout|flock|chronic|sudo|(ba|da|z)?sh|java|node|bundle"
-                    + "|(php|python|perl|ruby)[\\d.]*|.*\\.lock|[-\\d].*");
+            "if|then|else|[!{]|exec|nice|nohup|chronic|(ba|da|z)?sh|java|node|bundle"
+                    + "|(php|python|perl|ruby)[\\d.]*|[-\\d].*");
 
     private static final int LONGEST_NAME = 40;
 
@@ -96,12 +96,18 @@ record CronLine(String schedule, String user, String script, List<String> input)
     static String name(String script) {
         List<ShellWord> words = ShellWord.split(script);
         boolean isPreparation = false;
+        String wrapper = "";
         for (int i = 0; i < words.size(); i++) {
             ShellWord word = words.get(i);
             if (!word.isWord()) {
                 isPreparation = word.text().equals("<") || word.text().equals(">");
+                wrapper = "";
+            } else if (isOperand(wrapper, i == 0 ? "" : words.get(i - 1).text(), word.text())) {
+                wrapper = wrapper.equals("flock") ? "" : wrapper;
             } else if (isPreparation || PREPARATIONS.contains(word.fileName())) {
                 isPreparation = true;
+            } else if (word.fileName().matches("flock|sudo|timeout|env|ionice")) {
+                wrapper = word.fileName();
             } else if (!word.isAssignment() && !PREFIX.matcher(word.fileName()).matches()) {
                 String program = word.fileName().split(" ", 2)[0].replaceFirst("\\.\\w{1,4}$", "");
                 String name = (program + "-" + argument(words.subList(i + 1, words.size())))
@@ -112,6 +118,13 @@ record CronLine(String schedule, String user, String script, List<String> input)
             }
         }
         return "job";
+    }
+
+    /** Whether {@code word} belongs to the program {@code wrapper}, as the lock file of flock or the user of sudo does. */
+    private static boolean isOperand(String wrapper, String before, String word) {
+        return wrapper.equals("flock")
+                ? !word.matches("-.*|[\\d.]+")
+                : (wrapper + " " + before).matches("sudo -[ug]|timeout -s|env -[uC]|ionice -c");
     }
 
     /** A subcommand that follows the program, or else the name in the first absolute path. */

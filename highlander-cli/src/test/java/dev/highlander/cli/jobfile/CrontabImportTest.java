@@ -160,6 +160,19 @@ class CrontabImportTest {
     }
 
     @Test
+    void the_operands_of_a_wrapper_are_not_part_of_the_key() {
+        assertThat(List.of(
+                        "flock -n /tmp/l sync.sh",
+                        "/usr/bin/flock -w 0.5 /var/lock/1 -c 'sync.sh --all'",
+                        "flock -s $HOME/l nice sync.sh",
+                        "sudo -u app -g staff flock l sync.sh",
+                        "timeout -s KILL 1h ionice -c idle env -u TZ sync.sh",
+                        "( flock -n 9; sync.sh ) 9>/tmp/l"))
+                .map(CronLine::name)
+                .containsOnly("sync");
+    }
+
+    @Test
     void lines_that_shared_a_key_get_a_warning() throws IOException {
         CrontabImport imported = convert("@daily highlander run --key k a\n".repeat(3));
 
