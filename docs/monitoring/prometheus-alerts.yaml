@@ -100,6 +100,37 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lost {{ $labels.key }} in a conflict: two nodes held it."
           description: "This happens after a split of a peer cluster without a quorum. Check the work that both sides did meanwhile."
+      - alert: HighlanderAgentFileRefused
+        expr: highlander_agent_file_errors > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The agent on {{ $labels.instance }} has refused its job file."
+          description: "Its old jobs go on, but it would not start again with this file. highlander agent --check prints the errors. Correct them, and reload."
+      - alert: HighlanderAgentJobUnfit
+        expr: highlander_agent_unfit_jobs > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The agent on {{ $labels.instance }} can't run {{ $value }} of its jobs."
+          description: "If no other machine can, they run nowhere, and have no metrics. highlander agent --check names the missing program, user, directory or file. Add it, and reload."
+      - alert: HighlanderAgentOutputFailing
+        expr: highlander_agent_output_failing == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The agent on {{ $labels.instance }} can't keep the output of its jobs."
+          description: "The jobs go on, but highlander logs may show an older run. The log and the health of the agent say why."
+      - alert: HighlanderAgentPingsFailing
+        expr: increase(highlander_agent_failed_pings_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A ping of the agent on {{ $labels.instance }} has not reached its monitor."
+          description: "The monitor may report a good run as missing, or miss a failure. The log of the agent names the job and the error."
       # max_over_time() bridges a failed scrape or a restart, which would otherwise begin the day again.
       - alert: HighlanderLongPause
         expr: max by (namespace, job, key) (max_over_time(highlander_paused[15m])) == 1

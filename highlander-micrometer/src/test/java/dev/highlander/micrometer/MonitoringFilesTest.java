@@ -48,6 +48,8 @@ class MonitoringFilesTest {
     private static final Pattern METRIC = Pattern.compile("\\bhighlander_[a-z_]+");
     private static final Pattern SELECTOR = Pattern.compile("(highlander_[a-z_]+)\\{([^}]*)}");
     private static final Pattern LABEL = Pattern.compile("([a-z_]+) *(=~|!~|!=|=)");
+    /** The command line adds these metrics. Its {@code UnseenAlertsTest} scrapes them. */
+    private static final String OF_THE_AGENT = "highlander_agent_";
     /** The labels that Prometheus adds to each series. Its operator for Kubernetes adds the namespace. */
     private static final Set<String> OF_THE_TARGET = Set.of("namespace", "job", "instance");
 
@@ -101,7 +103,7 @@ class MonitoringFilesTest {
             assertThat(METRIC.matcher(expression).results().map(MatchResult::group))
                     .as(expression)
                     .isNotEmpty()
-                    .allMatch(names::contains);
+                    .allMatch(name -> names.contains(name) || name.startsWith(OF_THE_AGENT));
             SELECTOR.matcher(expression)
                     .results()
                     .forEach(selector -> LABEL.matcher(selector.group(2))

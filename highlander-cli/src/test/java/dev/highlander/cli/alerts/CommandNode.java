@@ -7,11 +7,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A process of {@code highlander run --http}. */
+/** A process of {@code highlander run} or {@code highlander agent}, with {@code --http}. */
 final class CommandNode implements ScrapedNode {
     private final String name;
     private final int port = Ports.take();
@@ -30,6 +31,21 @@ final class CommandNode implements ScrapedNode {
         }
         args.addAll(List.of("--", "sh", "-c", "read status; exit $status"));
         run = Wrapper.start(Map.of("HIGHLANDER_LOCKS", settings.url()), args.toArray(String[]::new));
+    }
+
+    /** An agent, with its keys in lock files. */
+    CommandNode(LockSettings settings, Path jobs, Path output) throws IOException {
+        name = "agent";
+        run = Wrapper.start(
+                Map.of("HIGHLANDER_LOCKS", settings.url()),
+                "agent",
+                "--http=" + port,
+                "--output-directory=" + output,
+                jobs.toString());
+    }
+
+    void reload() throws IOException, InterruptedException {
+        run.signal("HUP");
     }
 
     @Override

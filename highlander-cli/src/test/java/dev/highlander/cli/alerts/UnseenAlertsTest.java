@@ -5,9 +5,11 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Highlander;
+import dev.highlander.Request;
 import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.cluster.Detection;
 import dev.highlander.embedded.Ports;
@@ -24,7 +26,9 @@ import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -365,6 +369,44 @@ class UnseenAlertsTest {
         timeline.then(ofMinutes(5), hung).fires("HighlanderJobNotSucceeded");
         timeline.then(ofMinutes(5), hung).fires("HighlanderJobOverdue", "HighlanderJobNotSucceeded");
 
+        timeline.verify(directory);
+    }
+
+    @Test
+    void an_agent_reports_its_file_its_jobs_its_output_and_its_pings() throws Exception {
+        String good = "defaults: {user: " + System.getProperty("user.name") + "}\njobs:\n"
+                + "  relay: {command: sleep 600, keep-output: false}\n";
+        Path jobs = Files.writeString(directory.resolve("jobs.yaml"), good);
+        Files.setPosixFilePermissions(jobs, PosixFilePermissions.fromString("rw-------"));
+        CommandNode agent = new CommandNode(files(), jobs, jobs.resolve("not-a-directory"));
+        discardLater(agent);
+        timeline.then(ofMinutes(10), agent.await("running"));
+
+        Files.writeString(jobs, good + "  typo: {shel: x}\n");
+        agent.reload();
+        Scrape refused = agent.await(scrape -> scrape.sum("highlander_agent_file_errors") > 0);
+        timeline.then(ofMinutes(4), refused);
+        timeline.then(ofMinutes(10), refused).fires("HighlanderAgentFileRefused");
+
+        Files.writeString(jobs, good + "  absent: {command: no-such-program}\n");
+        agent.reload();
+        timeline.then(ofMinutes(10), agent.await(scrape -> scrape.sum("highlander_agent_unfit_jobs") == 1))
+                .fires("HighlanderAgentJobUnfit");
+
+        good += "  report: {shell: echo done, schedule: '0 0 29 2 *', ping: 'http://127.0.0.1:" + Ports.take() + "'}\n";
+        Files.writeString(jobs, good);
+        agent.reload();
+        timeline.then(ofMinutes(10), agent.await(scrape -> scrape.sum("highlander_state", "state=running") == 2));
+        Highlander operator = Highlander.connect(files());
+        opened.push(operator);
+        await().atMost(ofMinutes(2))
+                .until(() ->
+                        operator.request(Request.runNow("report", "report")).succeeded());
+        Scrape failing = agent.await(scrape -> scrape.sum("highlander_agent_output_failing") == 1
+                && scrape.sum("highlander_agent_failed_pings_total") > 0);
+        timeline.then(ofMinutes(4), failing).fires("HighlanderAgentPingsFailing");
+        timeline.then(ofHours(1), failing).fires("HighlanderAgentOutputFailing", "HighlanderAgentPingsFailing");
+        timeline.then(ofMinutes(10), failing).fires("HighlanderAgentOutputFailing");
         timeline.verify(directory);
     }
 
