@@ -1,11 +1,16 @@
 package dev.highlander.dist;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.dist.Packaged.Ended;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,16 +21,13 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class DebianPackageIT {
     private static final Path PACKAGE = Path.of(System.getProperty("highlander.package"));
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Test
     void its_program_runs_and_all_is_where_debian_wants_it() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "no dpkg-deb here to unpack it with");
         try (Packaged packaged = Packaged.warm()) {
-            Path root = packaged.directory().resolve("root");
-            Ended unpacked = packaged.run(List.of("dpkg-deb", "-x", PACKAGE.toString(), root.toString()), "");
-            assertThat(unpacked.status()).as(unpacked.err()).isZero();
-
-            packaged.with("HIGHLANDER_CACHE", "");
+            Path root = unpack(packaged);
             String program = root.resolve("usr/bin/highlander").toString();
             Ended ended = packaged.run(List.of(program, "run", "--key", "k", "--local", "--", "echo", "up"), "");
 
@@ -45,6 +47,55 @@ class DebianPackageIT {
                 assertThat(root.resolve(file)).isNotEmptyFile();
             }
         }
+    }
+
+    /** Runs the line of the unit, with all its paths inside the unpacked package. */
+    @Test
+    void its_agent_starts_reloads_and_stops_as_the_unit_asks() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "no dpkg-deb here to unpack it with");
+        try (Packaged packaged = Packaged.warm()) {
+            Path root = unpack(packaged);
+            Path etc = root.resolve("etc/highlander");
+            Path log = root.resolve("journal");
+            Files.writeString(etc.resolve("config"), "local=true\ndirectory=" + root.resolve("locks") + "\n", APPEND);
+            String job = "  %s: {shell: 'echo up; exec sleep 600', user: " + System.getProperty("user.name") + "}\n";
+            Files.writeString(etc.resolve("jobs.yaml"), "jobs:\n" + job.formatted("first"), APPEND);
+            String line = Files.readString(root.resolve("lib/systemd/system/highlander-agent.service"))
+                    .replaceFirst("(?s).*\nExecStart=([^\n]*).*", "$1");
+            List<String> words = Stream.of(line.split(" ", -1))
+                    .map(word -> word.replace("${CREDENTIALS_DIRECTORY}", "/etc/highlander")
+                            .replace("%L", "/var/log")
+                            .replace("%H", "host"))
+                    .map(word -> word.startsWith("/") ? root + word : word)
+                    .toList();
+            Process agent = packaged.builder(words)
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
+            try {
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(log).content(UTF_8).contains("first: up"));
+                Files.writeString(etc.resolve("jobs.yaml"), job.formatted("second"), APPEND);
+                assertThat(packaged.works("kill -HUP " + agent.pid())).isTrue();
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(log).content(UTF_8).contains("second: up"));
+                agent.destroy();
+
+                assertThat(agent.onExit().get(PATIENCE.toSeconds(), SECONDS).exitValue())
+                        .isZero();
+                assertThat(log).content(UTF_8).containsOnlyOnce("first: up");
+            } finally {
+                agent.destroyForcibly();
+            }
+        }
+    }
+
+    private static Path unpack(Packaged packaged) throws Exception {
+        Path root = packaged.directory().resolve("root");
+        Ended unpacked = packaged.run(List.of("dpkg-deb", "-x", PACKAGE.toString(), root.toString()), "");
+        assertThat(unpacked.status()).as(unpacked.err()).isZero();
+        packaged.with("HIGHLANDER_CACHE", "");
+        return root;
     }
 
     @Test
