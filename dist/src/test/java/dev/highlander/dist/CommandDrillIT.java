@@ -47,7 +47,7 @@ class CommandDrillIT {
 
     private final long seed = Long.getLong("drills.seed", System.nanoTime() & 0xffff);
 
-    private enum Service {
+    enum Service {
         POSTGRES,
         LEDGER,
         TABLES,
@@ -145,7 +145,7 @@ class CommandDrillIT {
     }
 
     /** The bounds that {@code highlander explain} prints, with the start of a command. */
-    private static Function<Mishap, Optional<Duration>> promised(
+    static Function<Mishap, Optional<Duration>> promised(
             Packaged packaged, Service service, List<String> options) throws Exception {
         List<String> words = new ArrayList<>(List.of("explain", "--json"));
         words.addAll(service.explained());
