@@ -291,7 +291,6 @@ abstract class JobsContract {
         claim(locks, key(key + " beside " + locks.node().name())).awaitStartable();
     }
 
-    /** Skips the test unless the service stores records of jobs. */
     @Test
     void output_is_stored_byte_for_byte_if_its_version_is_the_expected_one() throws Exception {
         OutputStore a = outputs(open("a"));
@@ -321,6 +320,7 @@ abstract class JobsContract {
         return OutputStore.beside(records(locks)).orElseGet(() -> Assumptions.abort("this service stores no output"));
     }
 
+    /** Skips the test unless the service stores records of jobs. */
     private JobRecords records(Locks locks) throws InterruptedException {
         awaitReady(locks);
         JobRecords records = locks.jobRecords();
