@@ -15,6 +15,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Node;
 import dev.highlander.spi.Explanation;
+import dev.highlander.spi.Listen;
 import dev.highlander.spi.Visitors;
 import java.time.Duration;
 import java.util.List;
@@ -86,12 +87,14 @@ final class ExplainCommand extends PlaceCommand {
     @Option(names = "--json", order = 53, description = "Write JSON instead of text.")
     private boolean json;
 
+    private Listen listenInUrl = Listen.OFF;
+
     @Override
     public Integer call() throws InterruptedException {
         logging.configure();
         where.refuseLedger(how);
         boolean isGiven = where.isGiven(environment) || connect;
-        Place place = isGiven ? where.place(environment, how) : where.anyPostgres(how);
+        Place place = isGiven ? where.place(environment, how, Listen.OFF, this::noteWithoutListening) : where.anyPostgres(how);
         if (place.isPeerToPeer() && connect) {
             throw FailedException.usage(
                     "With --connect this would be one more node of the cluster, which counts for its"
@@ -110,8 +113,13 @@ final class ExplainCommand extends PlaceCommand {
         return ExitStatus.OK;
     }
 
+    private Listen noteWithoutListening(Listen inUrl) {
+        listenInUrl = inUrl;
+        return Listen.OFF;
+    }
+
     private ExplainReport report(String name, Place place, Node node, Optional<Locks> connected) {
-        ExplainReport.Stop stop = guard.explained(child, where);
+        ExplainReport.Stop stop = guard.explained(child, where, listenInUrl);
         Explanation texts = place.explain(place.lease(how), stop.forLockService(), connected);
         return new ExplainReport(name, where.namespace().name(), node.name(), stop, texts, null);
     }

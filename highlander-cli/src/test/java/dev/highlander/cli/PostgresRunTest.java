@@ -56,7 +56,7 @@ class PostgresRunTest {
     void one_of_three_runs_the_command_and_another_takes_over_when_it_stops() throws Exception {
         lease = "4s";
         Wrapper first = shell("node-a", UNTIL_TERM);
-        first.awaitErr("highlander: job: settling for 5 s");
+        first.awaitErr("highlander: job: settling for ");
         first.awaitOut("up");
         Wrapper second = shell("node-b", UNTIL_TERM);
         second.awaitErr("highlander: job: standing by: node-a holds the key");

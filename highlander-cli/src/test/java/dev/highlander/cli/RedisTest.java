@@ -46,6 +46,15 @@ class RedisTest {
     }
 
     @Test
+    void explain_knows_of_listen_in_the_url() {
+        String url = "--locks=redis://127.0.0.1?servers=1";
+
+        assertThat(output(0, "explain", url + "&listen=auto:7000"))
+                .contains("port 7000")
+                .isEqualTo(output(0, "explain", url, "--listen=auto:7000"));
+    }
+
+    @Test
     void a_password_on_the_command_line_is_refused() {
         assertThat(output(64, "explain", "--locks=redis://:s3cret@127.0.0.1"))
                 .contains("Put the URL into HIGHLANDER_LOCKS")

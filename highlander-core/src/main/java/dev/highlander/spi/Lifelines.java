@@ -85,6 +85,10 @@ public final class Lifelines {
         if (listen.auto || listen.named != null) {
             ProcessLifelines.refuseWindows();
         }
+        if (listen.guard != null && !listen.guardAlone && listen.port == Listen.LAST_PORT) {
+            throw new IllegalArgumentException(
+                    "The guard needs the port " + listen.port + ", and this process the next one. Choose a lower port.");
+        }
         if (listen.named != null) {
             listenAt(listen.named.address());
         }
@@ -101,7 +105,7 @@ public final class Lifelines {
      * @param messages tells peers that they can't be reached
      * @param serviceThread runs the calls of {@code watcher}
      * @throws IllegalStateException with the remedy, if this process can't listen at a named address
-     * @throws IllegalArgumentException on Windows, unless {@code listen} is off
+     * @throws IllegalArgumentException on Windows, unless {@code listen} is off, and for a guard at the last port
      */
     public static Lifelines open(
             Listen listen,
@@ -166,8 +170,6 @@ public final class Lifelines {
             return ProcessLifelines.at(new ListenAddress(address, listen.port + 1));
         } catch (IllegalStateException e) {
             throw new IllegalStateException(e.getMessage() + why, e.getCause());
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage() + why);
         }
     }
 

@@ -19,7 +19,7 @@ public final class Listen {
     /** The default: no port is opened. */
     public static final Listen OFF = new Listen(false, null, 0, null, false);
 
-    private static final int LAST_PORT = 65_535;
+    static final int LAST_PORT = 65_535;
 
     final boolean auto;
     final @Nullable ListenAddress named;

@@ -104,8 +104,9 @@ public final class GuardOptions implements Settings.Aware {
     }
 
     /** The way a command is stopped with these options, for {@code highlander explain}. */
-    public ExplainReport.Stop explained(ChildOptions child, PlaceOptions where) {
+    public ExplainReport.Stop explained(ChildOptions child, PlaceOptions where, Listen inUrl) {
+        Listen option = listen(where);
         return new ExplainReport.Stop(
-                child.grace(), child.longestScripts(), onLoss == OnLoss.KILL, choice.afterFreeze(), listen(where));
+                child.grace(), child.longestScripts(), onLoss == OnLoss.KILL, choice.afterFreeze(), option.isOn() ? option : inUrl);
     }
 }

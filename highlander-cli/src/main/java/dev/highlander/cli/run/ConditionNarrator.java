@@ -12,6 +12,7 @@ public final class ConditionNarrator {
 
     private final Narrator narrator;
     private boolean troubled;
+    private boolean wasUnusable;
     private @Nullable Problem problem;
 
     public ConditionNarrator(Narrator narrator) {
@@ -20,18 +21,21 @@ public final class ConditionNarrator {
 
     public synchronized void condition(Condition condition) {
         Problem present = condition.problem().orElse(null);
+        wasUnusable |= present != null && condition.phase() != Condition.Phase.READY;
         if (present != null && !present.equals(problem)) {
             boolean isFirstWait = condition.phase() != Condition.Phase.READY && condition.isReached();
             troubled |= !isFirstWait;
             narrator.tell(!isFirstWait, present.toString(), Map.of("code", present.code()));
             problem = present;
-        } else if (condition.phase() == Condition.Phase.READY && problem != null) {
+        } else if (condition.phase() == Condition.Phase.READY && present == null && problem != null) {
+            String end = wasUnusable ? USABLE : "the problem " + problem.code() + " is over";
             if (troubled) {
-                narrator.say("INFO", USABLE, Map.of());
+                narrator.say("INFO", end, Map.of());
             } else {
-                narrator.mention(USABLE);
+                narrator.mention(end);
             }
             troubled = false;
+            wasUnusable = false;
             problem = null;
         }
     }

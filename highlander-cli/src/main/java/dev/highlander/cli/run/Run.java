@@ -191,6 +191,7 @@ public final class Run {
                         .restart(options.child.restart())
                         .shutdown(options.child.shutdown()));
         singleton = started;
+        account.settlesBy(started::settling);
         if (page != null) {
             page.standstill(started::standstill);
             page.labelProblem(started::labelProblem);

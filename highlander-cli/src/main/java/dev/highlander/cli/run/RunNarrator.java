@@ -18,12 +18,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the course of a run: each change of state, each problem, and the holder of the key. */
 public final class RunNarrator implements SingletonListener {
     /** A state that lasts less than this is not reported. */
     private static final Duration BRIEF = Duration.ofMillis(300);
+
+    /** The rest of a settle is rounded up to this step. */
+    private static final long STEP_MILLIS = 500;
 
     private static final Duration ASK_AGAIN = Duration.ofSeconds(10);
 
@@ -35,6 +39,7 @@ public final class RunNarrator implements SingletonListener {
     private final Duration stuckPatience;
     private final ConditionNarrator conditions;
 
+    private volatile Supplier<Optional<Duration>> settling = Optional::empty;
     private State state = State.CLOSED;
     private boolean lost;
     private @Nullable Future<?> asking;
@@ -93,6 +98,11 @@ public final class RunNarrator implements SingletonListener {
         details.put("reason", transition.reason());
         transition.token().ifPresent(token -> details.put("token", token));
         return details;
+    }
+
+    /** {@code rest} gives the rest of a settle, which announced heartbeats or a ledger may shorten. */
+    void settlesBy(Supplier<Optional<Duration>> rest) {
+        settling = rest;
     }
 
     /** Enters the first state, unless a transition came earlier. */
@@ -155,7 +165,9 @@ public final class RunNarrator implements SingletonListener {
     private void settle() {
         // The countdown only informs the user. The lock service decides when the command starts.
         locks.guarantee().lease().ifPresent(lease -> {
-            Duration length = Duration.ofNanos(lease.settle());
+            Duration length = settling.get()
+                    .map(rest -> Duration.ofMillis((rest.toMillis() + STEP_MILLIS - 1) / STEP_MILLIS * STEP_MILLIS))
+                    .orElse(Duration.ofNanos(lease.settle()));
             narrator.countDown(new Countdown(System.nanoTime(), length), BRIEF);
         });
     }

@@ -201,4 +201,26 @@ class RunNarratorTest {
                         "highlander: The password is wrong. Correct it. [AUTHENTICATION]",
                         "highlander: the lock service can be used again");
     }
+
+    @Test
+    void a_problem_beside_a_usable_lock_service_is_over_only_when_it_is_gone() {
+        Condition unreached =
+                new Condition(Condition.Phase.READY, Optional.of(new Problem("NOT_REACHED", "No answer.", "Open the port.")));
+
+        List.of(unreached, Condition.connecting(), unreached, unreached, Condition.ready()).forEach(account::condition);
+
+        assertThat(toldInAll())
+                .containsExactly(
+                        "highlander: No answer. Open the port. [NOT_REACHED]", "highlander: the problem NOT_REACHED is over");
+    }
+
+    @Test
+    void a_shortened_settle_is_announced_with_its_own_length() {
+        account.settlesBy(() -> Optional.of(Duration.ofMillis(1_480)));
+        change(State.STANDBY, State.SETTLING, Reason.GRANTED);
+
+        await().atMost(Duration.ofMinutes(2)).until(() -> !soFar().isEmpty());
+
+        assertThat(toldInAll()).singleElement().asString().startsWith("highlander: settling for 1.5 s,");
+    }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.internal.lifeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Condition;
@@ -134,6 +135,13 @@ class LifelinesTest {
         assertThat(node("c", AUTO.guardedBy(() -> null), LEASE).lifelines.announcement())
                 .isNull();
         assertThat(node("d", Listen.OFF, LEASE).lifelines.announcement()).isNull();
+    }
+
+    @Test
+    void the_last_port_is_refused_at_once_if_two_are_needed() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> node("a", Listen.parse("auto:65535").guardedBy(() -> null), LEASE))
+                .withMessageEndingWith("Choose a lower port.");
     }
 
     /** Behind a local proxy, the loopback address of a holder on another machine means another process here. */

@@ -35,7 +35,8 @@ public interface LockPlace extends AutoCloseable {
                 .mapToInt(MatchResult::start)
                 .max()
                 .orElse(-1);
-        return ready > messages.lastIndexOf(": stopping ") && messages.lastIndexOf("can be used again") >= problem;
+        int mended = Math.max(messages.lastIndexOf("can be used again"), messages.lastIndexOf(" is over"));
+        return ready > messages.lastIndexOf(": stopping ") && mended >= problem;
     }
 
     /** Whether a frozen node keeps its key, so that nobody takes over. */

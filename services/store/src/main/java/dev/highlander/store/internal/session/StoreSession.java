@@ -183,8 +183,7 @@ final class StoreSession {
         }
         actions.forEach(this::carryOut);
         if (!protocol.isClosing()) { // the end of the run is then no trouble
-            boolean isReady = wasReady && notesRead == notesWanted;
-            conditions.become(troubles.condition(isReady, store.warning()), telling::execute);
+            conditions.become(troubles.condition(wasReady, notesRead == notesWanted, store.warning()), telling::execute);
         }
         if (protocol.isFinished()) {
             end();

@@ -60,7 +60,8 @@ final class Troubles {
         failures.computeIfPresent(Kind.OTHER, (kind, failure) -> failure.isRefusal() ? failure : null);
     }
 
-    Condition condition(boolean isReady, Optional<Problem> ofStore) {
+    Condition condition(boolean isConfirmed, boolean hasNotes, Optional<Problem> ofStore) {
+        boolean isReady = isConfirmed && hasNotes;
         if (ofStore.isPresent() && !ofStore.equals(warning)) {
             LOG.log(Level.WARNING, "{0}", ofStore.get());
         }
@@ -71,7 +72,7 @@ final class Troubles {
             return new Condition(Condition.Phase.READY, first == null ? warning : Optional.of(first.problem()));
         }
         if (first == null) {
-            return wasReady
+            return wasReady && !isConfirmed
                     ? Condition.connecting(
                             new Problem(
                                     "UNCONFIRMED",
