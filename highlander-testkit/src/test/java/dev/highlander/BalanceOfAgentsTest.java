@@ -82,9 +82,9 @@ class BalanceOfAgentsTest {
 
     private void assertAtRest() {
         int before = starts.get();
-        try (Subscription unused = operator.listen(texts::add)) {
-            pass(120);
-        }
+        Subscription listening = operator.listen(texts::add);
+        pass(120);
+        listening.close();
         assertThat(starts).hasValue(before);
         assertThat(texts).noneMatch(text -> text.startsWith("has ") || text.startsWith("next "));
     }

@@ -97,6 +97,9 @@ final class Comparison {
         Cluster.Setup setup = new Cluster.Setup(rival.node, rival.mode(), Lease.of(timeout.apply(rival)), logs);
         try (Cluster cluster = Cluster.start(site, setup, Listener.none())) {
             Drill drill = rival.mayWorkOn() ? Drill.onNaive(cluster, seed).watchingFor(LOOK) : Drill.on(cluster, seed);
+            if (rival == Rival.PEKKO) { // a resumed node needs seconds to learn that it is out, and a fault meanwhile ends the cluster
+                drill = drill.watchingFor(2 * LOOK);
+            }
             drill.afterCalmOf(CALM).run(faults);
             return cluster.verdict();
         }

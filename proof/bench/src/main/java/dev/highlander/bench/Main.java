@@ -47,6 +47,11 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) throws IOException, InterruptedException {
+        // ZooKeeper installs a default handler that prints nothing here.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            System.err.println("highlander bench: " + failure);
+            System.exit(70);
+        });
         String what = args.length == 0 ? "" : args[0];
         String[] rest = args.length == 0 ? args : Arrays.copyOfRange(args, 1, args.length);
         if (what.equals("--help") || what.equals("-h")) {
