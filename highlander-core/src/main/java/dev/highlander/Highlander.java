@@ -730,7 +730,11 @@ public final class Highlander implements AutoCloseable {
         }
         if (child.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart recipe) {
             JobsStart jobs = runtime.openJobs(
-                    key, recipe, child.shutdown().nanos(), settings.storedRequestsOnly, settings.ofAgent.map(OfAgent::file));
+                    key,
+                    recipe,
+                    child.shutdown().nanos(),
+                    settings.storedRequestsOnly,
+                    settings.ofAgent.map(OfAgent::file));
             OpenSingleton singleton = open(key, child.start(new StartWithTerm(child.id(), jobs)), policy, closer);
             var unused = singleton.runner().ended().thenRun(() -> runtime.jobs().close(jobs));
             return singleton;
@@ -753,7 +757,10 @@ public final class Highlander implements AutoCloseable {
                 settings.podLabel));
         OpenSingleton singleton = new OpenSingleton(runner);
         OpenSingletons.add(singleton, settings.closedByShutdownHook ? closer : Closer.SOMEBODY_ELSE);
-        runner.open(singleton, settings.listeners, settings.ofAgent.map(OfAgent::mobility).orElse(Mobility.NONE));
+        runner.open(
+                singleton,
+                settings.listeners,
+                settings.ofAgent.map(OfAgent::mobility).orElse(Mobility.NONE));
         return singleton;
     }
 

@@ -77,7 +77,9 @@ class BalanceOfAgentsTest {
     }
 
     private List<Long> shares() {
-        return up.values().stream().map(all -> all.stream().filter(Singleton::isRunning).count()).toList();
+        return up.values().stream()
+                .map(all -> all.stream().filter(Singleton::isRunning).count())
+                .toList();
     }
 
     private void assertAtRest() {
@@ -96,7 +98,8 @@ class BalanceOfAgentsTest {
         assertThat(starts).hasValue(60 + 30 + 20);
 
         for (int round = 1; round <= 3; round++) {
-            request(new StandstillMessage.Begin(new Standstill(Standstill.Kind.NODE, "c", "anna", time.instant(), false)));
+            request(new StandstillMessage.Begin(
+                    new Standstill(Standstill.Kind.NODE, "c", "anna", time.instant(), false)));
             assertThat(shares()).containsExactly(30L, 30L, 0L);
             request(new StandstillMessage.End(new Subject(Standstill.Kind.NODE, "c"), time.instant(), "anna"));
             assertThat(shares()).containsExactly(20L, 20L, 20L);
@@ -174,7 +177,9 @@ class BalanceOfAgentsTest {
         start(node("b").preferredNodes("a"), 1, SELDOM, Mobility.BUSY);
         pass(10);
 
-        operator.send(MoveMessage.write(List.of(new MoveMessage.Leave("id of a", Key.of("job-0"), 10_000_000_000L, "anna"))).get(0));
+        operator.send(
+                MoveMessage.write(List.of(new MoveMessage.Leave("id of a", Key.of("job-0"), 10_000_000_000L, "anna")))
+                        .get(0));
         up.get("a").get(0).stepDown(Duration.ofSeconds(5));
         pass(10);
         startEach(60, 2, Mobility.NONE, "program"); // makes all nodes describe themselves

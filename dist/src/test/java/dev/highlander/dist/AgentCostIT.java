@@ -36,7 +36,8 @@ class AgentCostIT {
         List<Process> agents = new ArrayList<>();
         try (Packaged packaged = Packaged.warm();
                 PostgresServer server = PostgresServer.start(18)) {
-            StringBuilder yaml = new StringBuilder("defaults: {user: " + System.getProperty("user.name") + "}\njobs:\n");
+            StringBuilder yaml =
+                    new StringBuilder("defaults: {user: " + System.getProperty("user.name") + "}\njobs:\n");
             for (int i = 0; i < jobs / 2; i++) {
                 yaml.append("  daemon-" + i + ": {shell: 'echo up; exec sleep 3600'}\n");
                 yaml.append("  job-" + i + ": {shell: 'echo ran', schedule: '* * * * *'}\n");
@@ -96,8 +97,9 @@ class AgentCostIT {
     private static void noteMost(Map<String, Long> connections, PostgresServer server) throws SQLException {
         try (Connection connection = server.connect("template1");
                 Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("select right(application_name, 1), count(*) from pg_stat_activity"
-                        + " where datname = 'postgres' and application_name <> '' group by 1")) {
+                ResultSet rows =
+                        statement.executeQuery("select right(application_name, 1), count(*) from pg_stat_activity"
+                                + " where datname = 'postgres' and application_name <> '' group by 1")) {
             while (rows.next()) {
                 connections.merge(rows.getString(1), rows.getLong(2), Math::max);
             }

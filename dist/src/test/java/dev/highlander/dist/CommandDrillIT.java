@@ -145,8 +145,8 @@ class CommandDrillIT {
     }
 
     /** The bounds that {@code highlander explain} prints, with the start of a command. */
-    static Function<Mishap, Optional<Duration>> promised(
-            Packaged packaged, Service service, List<String> options) throws Exception {
+    static Function<Mishap, Optional<Duration>> promised(Packaged packaged, Service service, List<String> options)
+            throws Exception {
         List<String> words = new ArrayList<>(List.of("explain", "--json"));
         words.addAll(service.explained());
         words.addAll(options);

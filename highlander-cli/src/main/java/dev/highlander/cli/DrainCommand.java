@@ -23,7 +23,10 @@ import picocli.CommandLine.Option;
         },
         footer = "  highlander drain web-1")
 final class DrainCommand extends StandstillCommand.OfNode {
-    @Option(names = "--now", order = 2, description = "Stop the scheduled runs of an agent, instead of letting them finish.")
+    @Option(
+            names = "--now",
+            order = 2,
+            description = "Stop the scheduled runs of an agent, instead of letting them finish.")
     private boolean now;
 
     DrainCommand() {

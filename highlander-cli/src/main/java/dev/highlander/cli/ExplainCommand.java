@@ -94,7 +94,9 @@ final class ExplainCommand extends PlaceCommand {
         logging.configure();
         where.refuseLedger(how);
         boolean isGiven = where.isGiven(environment) || connect;
-        Place place = isGiven ? where.place(environment, how, Listen.OFF, this::noteWithoutListening) : where.anyPostgres(how);
+        Place place = isGiven
+                ? where.place(environment, how, Listen.OFF, this::noteWithoutListening)
+                : where.anyPostgres(how);
         if (place.isPeerToPeer() && connect) {
             throw FailedException.usage(
                     "With --connect this would be one more node of the cluster, which counts for its"

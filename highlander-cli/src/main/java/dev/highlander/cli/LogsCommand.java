@@ -78,9 +78,10 @@ final class LogsCommand extends PlaceCommand {
         Optional<LastOutput> local = tried(() -> LastOutput.read(folder, wanted), failures);
         // A file may be from another lock service, whose tokens are greater.
         Optional<LastOutput> last = Stream.concat(stored.stream(), local.stream())
-                .filter(output -> latest.filter(start -> start.isLaterThan(output)).isEmpty())
-                .max(Comparator.comparing((LastOutput output) -> latest.filter(start -> start.isOfTermOf(output))
-                                .isPresent())
+                .filter(output ->
+                        latest.filter(start -> start.isLaterThan(output)).isEmpty())
+                .max(Comparator.comparing((LastOutput output) ->
+                                latest.filter(start -> start.isOfTermOf(output)).isPresent())
                         .thenComparingLong(LastOutput::token)
                         .thenComparing(LastOutput::saved));
         failures.stream()

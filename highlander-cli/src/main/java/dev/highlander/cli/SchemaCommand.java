@@ -186,7 +186,8 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
                 throw FailedException.usage("\"" + PrintableText.of(user) + "\" is not the name of a user."
                         + " Give --grant-to names of letters, digits and the signs . @ : _ -.");
             }
-            commands.append("ACL SETUSER " + user + " " + (jobOutput ? RedisLocks.outputRights() : RedisLocks.rights()) + "\n");
+            commands.append(
+                    "ACL SETUSER " + user + " " + (jobOutput ? RedisLocks.outputRights() : RedisLocks.rights()) + "\n");
         }
         return commands.toString();
     }

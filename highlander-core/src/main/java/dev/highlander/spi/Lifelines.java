@@ -86,8 +86,8 @@ public final class Lifelines {
             ProcessLifelines.refuseWindows();
         }
         if (listen.guard != null && !listen.guardAlone && listen.port == Listen.LAST_PORT) {
-            throw new IllegalArgumentException(
-                    "The guard needs the port " + listen.port + ", and this process the next one. Choose a lower port.");
+            throw new IllegalArgumentException("The guard needs the port " + listen.port
+                    + ", and this process the next one. Choose a lower port.");
         }
         if (listen.named != null) {
             listenAt(listen.named.address());

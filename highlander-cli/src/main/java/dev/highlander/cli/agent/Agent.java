@@ -225,7 +225,8 @@ public final class Agent {
             }
             if (all.stream()
                     .flatMap(slot -> slot.singleton.standstill().stream())
-                    .anyMatch(what -> what.kind() == Standstill.Kind.NODE && what.name().equals(node))) {
+                    .anyMatch(what ->
+                            what.kind() == Standstill.Kind.NODE && what.name().equals(node))) {
                 all.forEach(slot -> slot.job.hurry());
             }
         });
@@ -244,9 +245,12 @@ public final class Agent {
         applied.forEach((key, job) -> {
             Slot slot = slots.get(key);
             String why = unfit.get(key);
-            jobs.add(why != null
-                    ? AgentJob.listed(job, Listing.Kind.UNFIT, why)
-                    : slot == null || slot.isRetired ? AgentJob.listed(job, Listing.Kind.READY, "") : slot.job.listed());
+            jobs.add(
+                    why != null
+                            ? AgentJob.listed(job, Listing.Kind.UNFIT, why)
+                            : slot == null || slot.isRetired
+                                    ? AgentJob.listed(job, Listing.Kind.READY, "")
+                                    : slot.job.listed());
         });
         return new Listing(parts.locks().node().name(), !fileErrors.isEmpty(), jobs);
     }

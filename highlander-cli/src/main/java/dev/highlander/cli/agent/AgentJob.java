@@ -81,7 +81,11 @@ final class AgentJob implements ScheduledCommand.Listener {
     /** The hash is shortened, so that it is of little use for guessing a variable. */
     static Listing.Job listed(JobDefinition job, Listing.Kind kind, String why) {
         return new Listing.Job(
-                job.key(), job.hash().substring(0, 8), job.timing().map(timing -> timing.schedule().toString()), kind, why);
+                job.key(),
+                job.hash().substring(0, 8),
+                job.timing().map(timing -> timing.schedule().toString()),
+                kind,
+                why);
     }
 
     /** A daemon is listed as failing from its end until it runs here again. */
@@ -125,7 +129,8 @@ final class AgentJob implements ScheduledCommand.Listener {
                 job.timing().isPresent() ? scheduled(highlander, job.timing().get()) : daemon(highlander);
         Mobility mobility = job.timing().isPresent() ? Mobility.BUSY : hasJustStarted ? Mobility.OPENS : Mobility.STAYS;
         boolean isOneMachine = parts.locks() instanceof LocalLocks;
-        Singleton started = highlander.start(job.key(), OfAgent.wrap(spec, parts.file(), isOneMachine ? Mobility.NONE : mobility));
+        Singleton started =
+                highlander.start(job.key(), OfAgent.wrap(spec, parts.file(), isOneMachine ? Mobility.NONE : mobility));
         singleton = started;
         return started;
     }

@@ -59,7 +59,8 @@ public final class AgentProcess {
         this.file = file;
         this.account = account;
         this.parts = new Agent.Parts(
-                Survey.machineOf(to.how.node().name()) + " " + file.toAbsolutePath().normalize(),
+                Survey.machineOf(to.how.node().name()) + " "
+                        + file.toAbsolutePath().normalize(),
                 to.place,
                 to.namespace,
                 locks,
@@ -84,11 +85,14 @@ public final class AgentProcess {
             server.show(page, metrics);
         }
         if (!how.storedRequestsOnly()) {
-            var unused = locks.messages().map(nodes -> nodes.listen(text -> Hurry.nodeIn(text).ifPresent(agent::hurry)));
+            var unused = locks.messages()
+                    .map(nodes -> nodes.listen(text -> Hurry.nodeIn(text).ifPresent(agent::hurry)));
         }
         reload(agent, () -> first);
         if (!Signals.handle("HUP", signal -> reload(agent, () -> JobFile.read(file, account.isRoot())))) {
-            parts.narrator().say("HUP is ignored, so the job file can't be reloaded. Start the agent with setsid instead of nohup.");
+            parts.narrator()
+                    .say(
+                            "HUP is ignored, so the job file can't be reloaded. Start the agent with setsid instead of nohup.");
         }
         Signals.handle("TERM", signal -> ends.complete(ExitStatus.OK));
         Signals.handle("INT", signal -> ends.complete(ExitStatus.OK));

@@ -80,7 +80,9 @@ public final class Host {
         Account user = job.user().isEmpty() ? own : account(job.user().get());
         Path directory = job.workingDirectory().orElse(Files.isDirectory(user.home()) ? user.home() : Path.of("/"));
         if (!Files.isDirectory(directory)) {
-            throw new UnfitException("its working directory is missing", "The working directory " + directory + " does not exist. Create it.");
+            throw new UnfitException(
+                    "its working directory is missing",
+                    "The working directory " + directory + " does not exist. Create it.");
         }
         // A session of its own keeps a script's "kill 0" away from the agent and the other jobs.
         List<String> prefix = new ArrayList<>(List.of(tool("setsid")));
@@ -111,17 +113,20 @@ public final class Host {
         Account found = accounts.computeIfAbsent(user, name -> Account.named(name, environment))
                 .orElseThrow(() -> new UnfitException(
                         "its user is missing",
-"The user " + PrintableText.of(user) + " does not exist here. Create it, or name another."));
+                        "The user " + PrintableText.of(user) + " does not exist here. Create it, or name another."));
         if (!own.isRoot() && !found.uid().equals(own.uid())) {
-            throw new UnfitException("the agent can't become its user", "The agent runs as " + own.name() + ", so it can't become " + found.name()
-                    + ". Run the agent as that user or as root, or leave user out.");
+            throw new UnfitException(
+                    "the agent can't become its user",
+                    "The agent runs as " + own.name() + ", so it can't become " + found.name()
+                            + ". Run the agent as that user or as root, or leave user out.");
         }
         return found;
     }
 
     private String tool(String name) throws UnfitException {
         return Program.find(name, environment)
-                .orElseThrow(() -> new UnfitException("util-linux is missing", "The agent needs " + name + ". Install util-linux."))
+                .orElseThrow(() -> new UnfitException(
+                        "util-linux is missing", "The agent needs " + name + ". Install util-linux."))
                 .toAbsolutePath()
                 .toString();
     }

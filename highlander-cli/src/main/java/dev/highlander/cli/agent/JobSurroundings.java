@@ -14,7 +14,8 @@ import java.util.function.LongPredicate;
  *
  * @param holds whether the term with a token still has the key
  */
-record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, LongPredicate holds) implements Surroundings {
+record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, LongPredicate holds)
+        implements Surroundings {
     @Override
     public ProcessBuilder prepare(List<String> words) throws IOException {
         return setup.prepare(words);

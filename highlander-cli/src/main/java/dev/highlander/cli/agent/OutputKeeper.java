@@ -52,7 +52,8 @@ final class OutputKeeper {
                         narrator));
     }
 
-    private void add(String purpose, OutputStore store, Duration pause, BooleanSupplier isReachable, Narrator narrator) {
+    private void add(
+            String purpose, OutputStore store, Duration pause, BooleanSupplier isReachable, Narrator narrator) {
         Consumer<Optional<String>> news = why -> narrator.say(
                 why.isPresent() ? problem(purpose, why.get()) : "the output of jobs is " + purpose + " again");
         writers.put(purpose, new OutputWriter(store, pause, isReachable, news));

@@ -190,7 +190,8 @@ final class OutputWriter {
             if (tokenOf(stored) > token && !end.start.isHeld().getAsBoolean()) {
                 return;
             }
-            String version = token + "-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+            String version =
+                    token + "-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
             if (store.replace(key, stored, version, end.copy().encoded())) {
                 return;
             }

@@ -27,7 +27,8 @@ final class Publisher {
     private final Supplier<Listing> listing;
     private final Predicate<Key> isScheduled;
     /** Has two threads, so that a slow store does not delay the listing. */
-    private final ScheduledExecutorService work = Executors.newScheduledThreadPool(2, Threads.named("highlander-publish"));
+    private final ScheduledExecutorService work =
+            Executors.newScheduledThreadPool(2, Threads.named("highlander-publish"));
 
     private final AtomicBoolean isListingDue = new AtomicBoolean();
     private final AtomicBoolean isMarkingDue = new AtomicBoolean();
@@ -91,8 +92,9 @@ final class Publisher {
                 hasComplained = false;
             } catch (RuntimeException e) {
                 if (!hasComplained && parts.locks().condition().isReached()) {
-                    parts.narrator().say("the records of jobs can't be updated, so highlander status may be out of date."
-                            + " The agent tries again. " + e.getMessage());
+                    parts.narrator()
+                            .say("the records of jobs can't be updated, so highlander status may be out of date."
+                                    + " The agent tries again. " + e.getMessage());
                     hasComplained = true;
                 }
                 once(isMarkingDue, RETRY_MILLIS, this::mark);

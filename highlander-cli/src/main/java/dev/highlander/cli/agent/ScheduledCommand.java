@@ -115,7 +115,10 @@ final class ScheduledCommand implements JobTask {
             narrator.mention("the run has succeeded" + after);
         } else if (exit.kind() == Kind.STOPPED) {
             narrator.say("the run was stopped" + after);
-            throw new CutShortException(agentEnds ? "its agent was stopped" : isHurried ? "its node was drained with --now" : "its guard was killed, or has killed it");
+            throw new CutShortException(
+                    agentEnds
+                            ? "its agent was stopped"
+                            : isHurried ? "its node was drained with --now" : "its guard was killed, or has killed it");
         } else {
             narrator.say("ERROR", "the run has failed with status " + status + after, Map.of());
             throw new CommandFailedException(launch.program(), status);

@@ -107,6 +107,10 @@ public final class GuardOptions implements Settings.Aware {
     public ExplainReport.Stop explained(ChildOptions child, PlaceOptions where, Listen inUrl) {
         Listen option = listen(where);
         return new ExplainReport.Stop(
-                child.grace(), child.longestScripts(), onLoss == OnLoss.KILL, choice.afterFreeze(), option.isOn() ? option : inUrl);
+                child.grace(),
+                child.longestScripts(),
+                onLoss == OnLoss.KILL,
+                choice.afterFreeze(),
+                option.isOn() ? option : inUrl);
     }
 }

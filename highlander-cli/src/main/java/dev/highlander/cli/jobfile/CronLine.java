@@ -22,8 +22,8 @@ record CronLine(String schedule, String user, String script, List<String> input)
             Set.of("cd", "test", "[", "[[", "sleep", "source", ".", "export", "command", "umask", "set", "fi", "}");
 
     /** Words that stand before the program that matters. */
-    private static final Pattern PREFIX = Pattern.compile(
-            "if|then|else|[!{]|exec|nice|nohup|chronic|(ba|da|z)?sh|java|node|bundle"
+    private static final Pattern PREFIX =
+            Pattern.compile("if|then|else|[!{]|exec|nice|nohup|chronic|(ba|da|z)?sh|java|node|bundle"
                     + "|(php|python|perl|ruby)[\\d.]*|[-\\d].*");
 
     private static final int LONGEST_NAME = 40;

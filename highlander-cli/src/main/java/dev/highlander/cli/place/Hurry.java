@@ -29,7 +29,8 @@ public final class Hurry {
     static Subscription repeat(Messages nodes, String node) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(work -> Daemons.thread("highlander-hurry", work));
-        var unused = timer.scheduleWithFixedDelay(() -> nodes.send(MessageCodec.message(FIRST, node)), 0, 1, TimeUnit.SECONDS);
+        var unused = timer.scheduleWithFixedDelay(
+                () -> nodes.send(MessageCodec.message(FIRST, node)), 0, 1, TimeUnit.SECONDS);
         return timer::shutdown;
     }
 }

@@ -126,7 +126,9 @@ final class Overview {
                 .map(job -> job.key().normal())
                 .collect(Collectors.toSet());
         return !history.stored()
-                || files.jobs().stream().anyMatch(job -> job.isScheduled() && !stored.contains(Key.parse(job.key()).normal()));
+                || files.jobs().stream()
+                        .anyMatch(job -> job.isScheduled()
+                                && !stored.contains(Key.parse(job.key()).normal()));
     }
 
     /** Gives the keys of silent holders their names, because Postgres lists them by number. */

@@ -48,7 +48,8 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
 
         private boolean isScheduledOn(String node) {
             return troubles.stream().noneMatch(trouble -> trouble.node.equals(node))
-                    && versions.stream().anyMatch(version -> version.schedule.isPresent() && version.nodes.contains(node));
+                    && versions.stream()
+                            .anyMatch(version -> version.schedule.isPresent() && version.nodes.contains(node));
         }
 
         /** The state of this job while no node holds its key. */
@@ -57,7 +58,10 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
             if (kinds.contains(Kind.FAILING)) {
                 return "failing";
             }
-            if (troubles.size() < versions.stream().mapToInt(version -> version.nodes.size()).sum()) {
+            if (troubles.size()
+                    < versions.stream()
+                            .mapToInt(version -> version.nodes.size())
+                            .sum()) {
                 return "wanted";
             }
             return kinds.contains(Kind.ENDED) ? "ended" : "unfit";
@@ -78,8 +82,9 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
     public static JobFiles of(List<Listing> listings, Set<Key> held, Optional<Key> only) {
         Map<Key, Map<String, Listing.Job>> byKey = new HashMap<>();
         for (Listing listing : listings) {
-            listing.jobs().forEach(job ->
-                    byKey.computeIfAbsent(job.key().normal(), key -> new TreeMap<>()).put(listing.node(), job));
+            listing.jobs()
+                    .forEach(job -> byKey.computeIfAbsent(job.key().normal(), key -> new TreeMap<>())
+                            .put(listing.node(), job));
         }
         only.ifPresent(key -> byKey.keySet().retainAll(Set.of(key.normal())));
         List<Agent> agents = listings.stream()
@@ -87,22 +92,31 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
                 .toList();
         return new JobFiles(
                 agents,
-                byKey.values().stream().map(byNode -> compare(byNode, agents, held)).sorted(Comparator.comparing(Job::key)).toList());
+                byKey.values().stream()
+                        .map(byNode -> compare(byNode, agents, held))
+                        .sorted(Comparator.comparing(Job::key))
+                        .toList());
     }
 
     private static Job compare(Map<String, Listing.Job> byNode, List<Agent> agents, Set<Key> held) {
         Map<String, Version> versions = new LinkedHashMap<>();
         List<Trouble> troubles = new ArrayList<>();
         byNode.forEach((node, job) -> {
-            versions.computeIfAbsent(job.hash(), hash -> new Version(hash, job.schedule(), new ArrayList<>())).nodes.add(node);
-            if (job.kind() != Kind.READY && !(job.kind() == Kind.FAILING && held.contains(job.key().normal()))) {
+            versions.computeIfAbsent(job.hash(), hash -> new Version(hash, job.schedule(), new ArrayList<>()))
+                    .nodes
+                    .add(node);
+            if (job.kind() != Kind.READY
+                    && !(job.kind() == Kind.FAILING && held.contains(job.key().normal()))) {
                 troubles.add(new Trouble(node, job.kind(), job.why()));
             }
         });
         return new Job(
                 byNode.values().iterator().next().key().toString(),
                 List.copyOf(versions.values()),
-                agents.stream().map(Agent::node).filter(node -> !byNode.containsKey(node)).toList(),
+                agents.stream()
+                        .map(Agent::node)
+                        .filter(node -> !byNode.containsKey(node))
+                        .toList(),
                 troubles);
     }
 
@@ -112,7 +126,8 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
      * @param listed the keys of the lock service
      * @param hidesRunning whether the lock service says {@code held} where it could say {@code running}
      */
-    public List<Row> rows(List<Row> listed, List<Standstill> standstills, List<JobStatus> records, boolean hidesRunning) {
+    public List<Row> rows(
+            List<Row> listed, List<Standstill> standstills, List<JobStatus> records, boolean hidesRunning) {
         Map<Key, Job> byKey = new HashMap<>();
         jobs.forEach(job -> byKey.put(normal(job.key), job));
         Map<Key, Boolean> runs = new HashMap<>();
@@ -122,17 +137,23 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
                 .map(each -> normal(each.name()))
                 .collect(Collectors.toSet());
         Set<Key> present = listed.stream().map(row -> normal(row.key())).collect(Collectors.toSet());
-        Stream<Row> absent = jobs.stream().filter(job -> !present.contains(normal(job.key))).map(job -> Row.wanted(job.key));
+        Stream<Row> absent =
+                jobs.stream().filter(job -> !present.contains(normal(job.key))).map(job -> Row.wanted(job.key));
 
         List<Row> rows = new ArrayList<>();
-        for (Row row : Stream.concat(listed.stream(), absent).sorted(Comparator.comparing(Row::key)).toList()) {
+        for (Row row : Stream.concat(listed.stream(), absent)
+                .sorted(Comparator.comparing(Row::key))
+                .toList()) {
             Key key = normal(row.key());
             Job job = byKey.get(key);
             Boolean isRunning = runs.get(key);
             boolean hasStarted = row.state().equals(hidesRunning ? "held" : "running");
             if (job != null && row.state().equals("wanted")) {
                 rows.add(row.as(paused.contains(key) ? "paused" : job.state()));
-            } else if (job != null && hasStarted && isRunning != null && row.node().filter(job::isScheduledOn).isPresent()) {
+            } else if (job != null
+                    && hasStarted
+                    && isRunning != null
+                    && row.node().filter(job::isScheduledOn).isPresent()) {
                 rows.add(row.as(isRunning ? "running" : "idle"));
             } else {
                 rows.add(row);
@@ -149,7 +170,9 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
     public List<String> remarks() {
         Map<String, List<String>> findings = new LinkedHashMap<>();
         for (Job job : jobs) {
-            findings(job).forEach(finding -> findings.computeIfAbsent(finding, any -> new ArrayList<>()).add(job.key));
+            findings(job)
+                    .forEach(finding -> findings.computeIfAbsent(finding, any -> new ArrayList<>())
+                            .add(job.key));
         }
         List<String> lines = new ArrayList<>();
         agents.stream()
@@ -182,6 +205,7 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
     private static String finding(Kind kind, String why, String nodes) {
         return kind == Kind.UNFIT
                 ? "can't run on " + nodes + ", because " + why
-                : why + " on " + nodes + (kind == Kind.ENDED ? ", and will not be restarted there" : ", and waits for its restart");
+                : why + " on " + nodes
+                        + (kind == Kind.ENDED ? ", and will not be restarted there" : ", and waits for its restart");
     }
 }

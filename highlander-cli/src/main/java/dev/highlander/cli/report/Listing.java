@@ -68,7 +68,9 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
     /** Returns the call of a {@link #question}, or nothing for any other text. */
     public static Optional<String> callIn(String text) {
         return text.startsWith(QUESTION + " ")
-                ? MessageCodec.read(text, words -> words[1]).stream().filter(call -> call.length() <= 40).findFirst()
+                ? MessageCodec.read(text, words -> words[1]).stream()
+                        .filter(call -> call.length() <= 40)
+                        .findFirst()
                 : Optional.empty();
     }
 
@@ -105,12 +107,14 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
                 : null;
         texts.stream()
                 .flatMap(text -> MessageCodec.read(text, reader).stream())
-                .forEach(part -> byId.computeIfAbsent(part.id, id -> new TreeMap<>()).put(part.number, part));
+                .forEach(part ->
+                        byId.computeIfAbsent(part.id, id -> new TreeMap<>()).put(part.number, part));
         Map<String, Listing> byNode = new TreeMap<>();
         boolean isWhole = true;
         for (SortedMap<Integer, Part> parts : byId.values()) {
             Optional<Listing> listing = parts.values().stream().allMatch(part -> part.of == parts.size())
-                    ? unpack(parts.values().stream().map(Part::text).collect(Collectors.joining())).flatMap(Listing::parse)
+                    ? unpack(parts.values().stream().map(Part::text).collect(Collectors.joining()))
+                            .flatMap(Listing::parse)
                     : Optional.empty();
             listing.ifPresent(whole -> byNode.put(whole.node, whole));
             isWhole &= listing.isPresent();
@@ -144,7 +148,8 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
     }
 
     private static Optional<String> unpack(String packed) {
-        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(Base64.getUrlDecoder().decode(packed)))) {
+        try (InputStream in = new InflaterInputStream(
+                new ByteArrayInputStream(Base64.getUrlDecoder().decode(packed)))) {
             String text = new String(in.readNBytes(MOST_BYTES), StandardCharsets.US_ASCII);
             return in.read() < 0 ? Optional.of(text) : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {

@@ -61,7 +61,13 @@ public interface StatusSource {
 
         static Row wanted(String key) {
             return new Row(
-                    key, "wanted", Optional.empty(), Optional.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
+                    key,
+                    "wanted",
+                    Optional.empty(),
+                    Optional.empty(),
+                    OptionalLong.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         Row as(String other) {

@@ -12,6 +12,7 @@ class AgentUnderNohupTest extends Agents {
         write("one:\n  command: [sleep, '600']");
         String file = directory.resolve("jobs.yaml").toString();
 
-        startBy(List.of("nohup"), "agent", file, "--output-directory", outputOf("a")).awaitErr("HUP is ignored");
+        startBy(List.of("nohup"), "agent", file, "--output-directory", outputOf("a"))
+                .awaitErr("HUP is ignored");
     }
 }

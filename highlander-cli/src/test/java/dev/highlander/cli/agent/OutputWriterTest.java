@@ -41,7 +41,8 @@ class OutputWriterTest {
     }
 
     private static Optional<OutputEnd> output(long token, boolean isHeld, String text) {
-        OutputEnd end = new OutputEnd(new OutputEnd.Start("a b", token, Instant.EPOCH, () -> isHeld), () -> 99, it -> {});
+        OutputEnd end =
+                new OutputEnd(new OutputEnd.Start("a b", token, Instant.EPOCH, () -> isHeld), () -> 99, it -> {});
         end.write(text.getBytes(StandardCharsets.UTF_8), 0, text.length());
         return Optional.of(end);
     }
@@ -80,7 +81,9 @@ class OutputWriterTest {
 
         writer.changed(KEY, output(1, true, "second"));
         writer.changed(other, output(1, true, "second"));
-        await().during(Duration.ofMillis(1500)).atMost(PATIENCE).until(() -> kept(KEY).equals("first"));
+        await().during(Duration.ofMillis(1500))
+                .atMost(PATIENCE)
+                .until(() -> kept(KEY).equals("first"));
 
         assertThat(keptAfter(writer, output(1, true, "third"))).isEqualTo("third");
         assertThat(kept(other)).isEqualTo("nothing");

@@ -46,10 +46,14 @@ class StatusOfAgentsTest extends Agents {
                         "nowhere: can't run on a, b, because its program is missing",
                         "once: has ended with status 3 on a, b, and will not be restarted",
                         "-02-29T00:00:00Z"));
-        assertThat(askHere("status", "--json")).contains("\"missingOn\" : [ \"b\" ]").doesNotContain("secret-program");
+        assertThat(askHere("status", "--json"))
+                .contains("\"missingOn\" : [ \"b\" ]")
+                .doesNotContain("secret-program");
 
         b.signal("KILL");
-        awaitStatus(status -> assertThat(status).contains("backup idle a").doesNotContain("another on", "not in the file", "refused"));
+        awaitStatus(status -> assertThat(status)
+                .contains("backup idle a")
+                .doesNotContain("another on", "not in the file", "refused"));
     }
 
     @Test
@@ -62,7 +66,8 @@ class StatusOfAgentsTest extends Agents {
 
         write(STAYS + later + "turns: {shell: 'exec sleep 600'}");
         a.signal("HUP");
-        awaitStatus(status -> assertThat(status).contains("later idle", "turns held").doesNotContain("goes", "turns -"));
+        awaitStatus(status ->
+                assertThat(status).contains("later idle", "turns held").doesNotContain("goes", "turns -"));
         assertThat(get(a, "/metrics").lines().filter(line -> line.startsWith("highlander_job_overdue")))
                 .hasSize(2);
         assertThat(askHere("history")).contains("stays").doesNotContain("goes", "turns");

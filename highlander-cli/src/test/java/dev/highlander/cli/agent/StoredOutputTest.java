@@ -60,7 +60,9 @@ class StoredOutputTest extends Agents {
         execute(warning.replaceFirst(".*? execute: (.*)\\..*", "$1"));
         agent.awaitErr("is stored for other machines again");
         assertThat(ask("logs", "relay", "--output-directory", outputOf("b"))).isEqualTo("se\0cret");
-        assertThat(agent.err()).filteredOn(line -> line.contains("can't be stored")).hasSize(1);
+        assertThat(agent.err())
+                .filteredOn(line -> line.contains("can't be stored"))
+                .hasSize(1);
         assertThat(get(agent, "/metrics")).containsPattern("highlander_agent_output_failing\\S* 0");
         await().atMost(PATIENCE)
                 .until(() -> execute("select count(*) from pg_stat_activity where usename = '" + role + "'")

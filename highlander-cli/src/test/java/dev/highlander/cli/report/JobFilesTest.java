@@ -48,20 +48,28 @@ class JobFilesTest {
         assertThat(Listing.answersTo("call", texts.subList(1, texts.size())))
                 .isEqualTo(new Listing.Answers(List.of(), false));
         assertThat(Listing.answersTo("later", texts).listings()).isEmpty();
-        assertThat(Listing.answersTo("call", List.of("agent-part call 7 0 1 AAAA")).isWhole()).isFalse();
+        assertThat(Listing.answersTo("call", List.of("agent-part call 7 0 1 AAAA"))
+                        .isWhole())
+                .isFalse();
     }
 
     @Test
     void agents_of_all_versions_understand_each_other() {
         assertThat(Listing.callIn("agent-list 7")).contains("7");
-        assertThat(Listing.answersTo("7", List.of("agent-part 7 8 0 1 eJxLTE_NK1EoT01SNXY0VChKTSstTk2xzkgsBrJzEisVDI0SkxQUXP1cXF0UgKLaaYmZOakpAO-mEcw")).listings())
-                .containsExactly(new Listing("web:1", true, List.of(daemon("relay", "12ab", Kind.ENDED, "has failed"))));
+        assertThat(Listing.answersTo(
+                                "7",
+                                List.of(
+                                        "agent-part 7 8 0 1 eJxLTE_NK1EoT01SNXY0VChKTSstTk2xzkgsBrJzEisVDI0SkxQUXP1cXF0UgKLaaYmZOakpAO-mEcw"))
+                        .listings())
+                .containsExactly(
+                        new Listing("web:1", true, List.of(daemon("relay", "12ab", Kind.ENDED, "has failed"))));
     }
 
     @Test
     void differences_name_the_machines_and_equal_findings_share_a_line() {
         List<Listing> listings = List.of(
-                new Listing("a", false, List.of(daemon("same", "1"), daemon("x", "1"), daemon("y", "1"), daemon("z", "1"))),
+                new Listing(
+                        "a", false, List.of(daemon("same", "1"), daemon("x", "1"), daemon("y", "1"), daemon("z", "1"))),
                 new Listing("b", false, List.of(daemon("same", "1"), daemon("z", "1"))),
                 new Listing("c", true, List.of(daemon("same", "1"), daemon("z", "2"))));
 
@@ -70,7 +78,8 @@ class JobFilesTest {
                         "c has refused its job file, and runs the jobs of the file before. Its log has the errors.",
                         "x, y: not in the file of b, c.",
                         "z: one version on a, b; another on c.");
-        assertThat(JobFiles.of(listings, Set.of(), Optional.of(Key.of("z"))).jobs()).hasSize(1);
+        assertThat(JobFiles.of(listings, Set.of(), Optional.of(Key.of("z"))).jobs())
+                .hasSize(1);
     }
 
     @Test
@@ -79,14 +88,26 @@ class JobFilesTest {
         Listing.Job ended = daemon("ended", "1", Kind.ENDED, "has failed");
         Listing.Job failing = daemon("failing", "1", Kind.FAILING, "has failed");
         List<Listing> listings = List.of(
-                new Listing("a", false, List.of(unfit, ended, failing, daemon("half", "1", Kind.UNFIT, "its user is missing"), daemon("paused", "1"))),
-                new Listing("b", false, List.of(unfit, ended, daemon("failing", "1"), daemon("half", "1"), daemon("paused", "1"))));
+                new Listing(
+                        "a",
+                        false,
+                        List.of(
+                                unfit,
+                                ended,
+                                failing,
+                                daemon("half", "1", Kind.UNFIT, "its user is missing"),
+                                daemon("paused", "1"))),
+                new Listing(
+                        "b",
+                        false,
+                        List.of(unfit, ended, daemon("failing", "1"), daemon("half", "1"), daemon("paused", "1"))));
         Standstill pause = new Standstill(Standstill.Kind.KEY, "paused", "anna", Instant.EPOCH, true);
 
         assertThat(JobFiles.of(listings, Set.of(), Optional.empty()).rows(List.of(), List.of(pause), List.of(), false))
                 .extracting(Row::state)
                 .containsExactly("ended", "failing", "wanted", "paused", "unfit");
-        assertThat(JobFiles.of(listings, Set.of(Key.of("failing")), Optional.empty()).remarks())
+        assertThat(JobFiles.of(listings, Set.of(Key.of("failing")), Optional.empty())
+                        .remarks())
                 .noneMatch(line -> line.startsWith("failing"));
     }
 }

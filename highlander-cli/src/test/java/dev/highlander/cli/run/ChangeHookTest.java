@@ -81,8 +81,7 @@ class ChangeHookTest {
     }
 
     private ChangeHook hook(String script) {
-        return new ChangeHook(
-                script, new Launch("job", List.of("job"), new Inherited(Set.of()), ""), narrator);
+        return new ChangeHook(script, new Launch("job", List.of("job"), new Inherited(Set.of()), ""), narrator);
     }
 
     private static Term term(boolean held) {

@@ -204,14 +204,16 @@ class RunNarratorTest {
 
     @Test
     void a_problem_beside_a_usable_lock_service_is_over_only_when_it_is_gone() {
-        Condition unreached =
-                new Condition(Condition.Phase.READY, Optional.of(new Problem("NOT_REACHED", "No answer.", "Open the port.")));
+        Condition unreached = new Condition(
+                Condition.Phase.READY, Optional.of(new Problem("NOT_REACHED", "No answer.", "Open the port.")));
 
-        List.of(unreached, Condition.connecting(), unreached, unreached, Condition.ready()).forEach(account::condition);
+        List.of(unreached, Condition.connecting(), unreached, unreached, Condition.ready())
+                .forEach(account::condition);
 
         assertThat(toldInAll())
                 .containsExactly(
-                        "highlander: No answer. Open the port. [NOT_REACHED]", "highlander: the problem NOT_REACHED is over");
+                        "highlander: No answer. Open the port. [NOT_REACHED]",
+                        "highlander: the problem NOT_REACHED is over");
     }
 
     @Test

@@ -75,7 +75,8 @@ final class Balance {
     void on(List<Part> open, List<Peer> agents, int own, long now) {
         deal(open.stream().filter(part -> part.mobility() == Mobility.OPENS).toList(), agents, now);
         if (now >= stepAt) {
-            List<Part> held = open.stream().filter(part -> part.stage() == Stage.RUNS).toList();
+            List<Part> held =
+                    open.stream().filter(part -> part.stage() == Stage.RUNS).toList();
             switch (step) {
                 case ASK -> ask(held, agents, own, now);
                 case NAME -> name(held, agents, own, now);
@@ -100,7 +101,9 @@ final class Balance {
             return;
         }
         Map<String, Integer> shares = new HashMap<>();
-        for (Part part : daemons.stream().sorted(Comparator.comparing(each -> each.key().toString())).toList()) {
+        for (Part part : daemons.stream()
+                .sorted(Comparator.comparing(each -> each.key().toString()))
+                .toList()) {
             String first = Stream.concat(
                             part.stage() == Stage.LEAVES ? Stream.empty() : Stream.of(name),
                             agents.stream().filter(peer -> peer.wants(part)).map(peer -> peer.name))
@@ -134,7 +137,8 @@ final class Balance {
 
     /** Other agents may hand keys to the same node now. So this one gives up only what it has above the average, or else one key. */
     private void name(List<Part> held, List<Peer> agents, int own, long now) {
-        List<Peer> living = agents.stream().filter(peer -> peer.heardAt >= askedAt).toList();
+        List<Peer> living =
+                agents.stream().filter(peer -> peer.heardAt >= askedAt).toList();
         int all = own + living.stream().mapToInt(peer -> peer.singletons).sum();
         int keeps = Math.min(own - 1, all / (living.size() + 1));
         int left = own;

@@ -200,7 +200,11 @@ public final class PlacementMachine {
             singletons = count();
             makeOffers(now);
             if (isAgent) {
-                balance.on(open, peers.values().stream().filter(peer -> peer.balances).toList(), singletons, now);
+                balance.on(
+                        open,
+                        peers.values().stream().filter(peer -> peer.balances).toList(),
+                        singletons,
+                        now);
             }
             speak(now);
             peers.values().forEach(peer -> wakeBy(peer.silentAt));
@@ -359,7 +363,8 @@ public final class PlacementMachine {
     }
 
     private @Nullable Peer best(Part part, long heardSince) {
-        return best(part, peers.values().stream().filter(peer -> peer.heardAt >= heardSince)).orElse(null);
+        return best(part, peers.values().stream().filter(peer -> peer.heardAt >= heardSince))
+                .orElse(null);
     }
 
     static Optional<Peer> best(Part part, Stream<Peer> among) {

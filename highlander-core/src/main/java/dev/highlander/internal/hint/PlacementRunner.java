@@ -142,7 +142,8 @@ public final class PlacementRunner {
             news.add(each);
         }
         List<Part> parts = open.stream()
-                .map(each -> new Part(each.key(), each.placement(), each.stage(), isReady ? each.mobility() : Mobility.NONE))
+                .map(each ->
+                        new Part(each.key(), each.placement(), each.stage(), isReady ? each.mobility() : Mobility.NONE))
                 .toList();
         carryOut(machine.on(news, parts, locks.time().nanos()), open);
     }

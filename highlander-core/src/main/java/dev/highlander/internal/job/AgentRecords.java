@@ -46,7 +46,9 @@ public final class AgentRecords {
         }
         all.forEach((id, text) -> {
             if (text.contains(mark)
-                    && JobRecord.parse(text).filter(record -> !isScheduled.test(record.key())).isPresent()) {
+                    && JobRecord.parse(text)
+                            .filter(record -> !isScheduled.test(record.key()))
+                            .isPresent()) {
                 store.replace(id, text, text.replace(mark, REMOVED_MARK)); // fails if another node has taken the job
             }
         });
@@ -58,6 +60,8 @@ public final class AgentRecords {
 
     /** Returns the record of a removed job without its next tick, and with another name for its schedule. */
     static JobRecord unscheduled(JobRecord record, String schedule) {
-        return record.withOpenAsLost().by(record.term(), record.ending(), schedule).withDue(JobRecord.NEVER);
+        return record.withOpenAsLost()
+                .by(record.term(), record.ending(), schedule)
+                .withDue(JobRecord.NEVER);
     }
 }

@@ -54,8 +54,7 @@ final class Comparison {
     }
 
     /** Each fault {@code rounds} times on each rival, in an order that {@code seed} shuffles. */
-    Map<Rival, Verdict> run(List<Rival> rivals, int rounds, long seed, Path logs)
-            throws InterruptedException {
+    Map<Rival, Verdict> run(List<Rival> rivals, int rounds, long seed, Path logs) throws InterruptedException {
         Map<Rival, Verdict> verdicts = new EnumMap<>(Rival.class);
         for (Rival rival : rivals) {
             System.err.println("highlander bench: " + rival);
@@ -68,8 +67,7 @@ final class Comparison {
         return verdicts;
     }
 
-    private Verdict run(Rival rival, List<Fault> faults, long seed, Site site, Path logs)
-            throws InterruptedException {
+    private Verdict run(Rival rival, List<Fault> faults, long seed, Site site, Path logs) throws InterruptedException {
         if (rival != Rival.CURATOR) {
             return compete(rival, faults, seed, site, logs);
         }
@@ -97,7 +95,8 @@ final class Comparison {
         Cluster.Setup setup = new Cluster.Setup(rival.node, rival.mode(), Lease.of(timeout.apply(rival)), logs);
         try (Cluster cluster = Cluster.start(site, setup, Listener.none())) {
             Drill drill = rival.mayWorkOn() ? Drill.onNaive(cluster, seed).watchingFor(LOOK) : Drill.on(cluster, seed);
-            if (rival == Rival.PEKKO) { // a resumed node needs seconds to learn that it is out, and a fault meanwhile ends the cluster
+            if (rival == Rival.PEKKO) { // a resumed node needs seconds to learn that it is out, and a fault meanwhile
+                // ends the cluster
                 drill = drill.watchingFor(2 * LOOK);
             }
             drill.afterCalmOf(CALM).run(faults);

@@ -53,13 +53,13 @@ final class First {
                 new Way("**Highlander** on a peer cluster, clean stop", IN_CLUSTER, End.STOP, false, false),
                 new Way("`highlander run` on Postgres, clean stop", COMMAND, End.STOP, false, true),
                 new Way("plain `pg_advisory_lock`, process killed", BY_HAND, End.KILL, true, true),
+                new Way("**Highlander** on Postgres with `listen`, process killed", LISTENING, End.KILL, false, true),
                 new Way(
-                        "**Highlander** on Postgres with `listen`, process killed",
-                        LISTENING,
+                        "`highlander run` on Postgres with `listen`, process killed",
+                        LISTENING_COMMAND,
                         End.KILL,
                         false,
                         true),
-                new Way("`highlander run` on Postgres with `listen`, process killed", LISTENING_COMMAND, End.KILL, false, true),
                 new Way("**Highlander** on a peer cluster, process killed", IN_CLUSTER, End.KILL, false, false));
     }
 
@@ -86,13 +86,12 @@ final class First {
                 if (isWanted.test(way.title()) && way.server.canMeasure(way.title())) {
                     Site site = way.server.start();
                     sites.add(site);
-                    wanted.add(new Way(
-                            way.title(), way.program, way.end, false, false, site.url(site.ports())));
+                    wanted.add(new Way(way.title(), way.program, way.end, false, false, site.url(site.ports())));
                 }
             }
-        if (wanted.stream().anyMatch(way -> way.program() instanceof Program.OfCommand)) {
-            prepareCommand();
-        }
+            if (wanted.stream().anyMatch(way -> way.program() instanceof Program.OfCommand)) {
+                prepareCommand();
+            }
             System.out.print(FirstHandover.run(wanted, times, logs));
         } finally {
             sites.forEach(Site::close);

@@ -68,7 +68,8 @@ public final class Main {
             Ticks.run(times(rest, 2), words(rest));
         } else if (what.equals("decisions")) {
             org.openjdk.jmh.Main.main(rest);
-        } else if (args.length == 0 || (what.equals("--rounds") && rest.length >= 1 && rest[0].matches("[1-9]\\d{0,3}"))) {
+        } else if (args.length == 0
+                || (what.equals("--rounds") && rest.length >= 1 && rest[0].matches("[1-9]\\d{0,3}"))) {
             compare(Comparison.atEqualTimeouts(), times(rest, 3), words(rest));
         } else {
             System.err.print("Can't be understood: " + String.join(" ", args) + "\n\n" + HELP);
@@ -84,7 +85,8 @@ public final class Main {
         return List.of(rest).subList(Math.min(1, rest.length), rest.length);
     }
 
-    private static void compare(Comparison comparison, int rounds, List<String> words) throws IOException, InterruptedException {
+    private static void compare(Comparison comparison, int rounds, List<String> words)
+            throws IOException, InterruptedException {
         List<Rival> rivals = Rival.named(words);
         if (rivals.isEmpty()) {
             System.err.println("No row to measure has one of " + words + " in its title. Try Highlander or Redis.");

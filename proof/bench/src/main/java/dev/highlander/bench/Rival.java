@@ -68,6 +68,8 @@ enum Rival {
 
     /** What its nodes run. */
     NodeArguments.Mode mode() {
-        return this == LISTENING_ON_POSTGRES || this == LISTENING_ON_TABLES ? NodeArguments.Mode.LISTENING_TASK : NodeArguments.Mode.TASK;
+        return this == LISTENING_ON_POSTGRES || this == LISTENING_ON_TABLES
+                ? NodeArguments.Mode.LISTENING_TASK
+                : NodeArguments.Mode.TASK;
     }
 }

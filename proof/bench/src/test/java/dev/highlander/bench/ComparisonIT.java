@@ -24,7 +24,8 @@ class ComparisonIT {
     void every_rival_is_killed_and_taken_over() throws InterruptedException {
         List<Rival> rivals = Rival.named(List.of());
 
-        Map<Rival, Verdict> verdicts = new Comparison(List.of(Fault.SIGKILL), rival -> Duration.ofSeconds(2)).run(rivals, 1, 1, logs);
+        Map<Rival, Verdict> verdicts =
+                new Comparison(List.of(Fault.SIGKILL), rival -> Duration.ofSeconds(2)).run(rivals, 1, 1, logs);
 
         assertThat(verdicts).hasSize(rivals.size());
         verdicts.forEach((rival, verdict) -> assertThat(verdict.takeovers())

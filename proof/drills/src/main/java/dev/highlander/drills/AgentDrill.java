@@ -224,7 +224,8 @@ public final class AgentDrill implements AutoCloseable {
     private void strike(Fault fault) throws IOException, InterruptedException {
         long untilTick = untilTick();
         long pause = random.nextLong(millis(2000));
-        MachineClock.until(MachineClock.nanos() + (untilTick < millis(10_000) ? untilTick + pause / 4 - millis(200) : pause));
+        MachineClock.until(
+                MachineClock.nanos() + (untilTick < millis(10_000) ? untilTick + pause / 4 - millis(200) : pause));
         read();
         Agent victim = victim();
         long from = MachineClock.nanos();

@@ -169,8 +169,9 @@ final class JobTableTest {
         Nodes.awaitReady(locks);
         database.execute("grant select on all tables in schema ops to public");
         OutputStore outputs = OutputStore.beside(locks.jobRecords()).orElseThrow();
-        String rights = "select schemaname || ' ' || has_table_privilege('public', schemaname || '.' || tablename, 'select')"
-                + " from pg_tables where tablename = 'highlander_outputs'";
+        String rights =
+                "select schemaname || ' ' || has_table_privilege('public', schemaname || '.' || tablename, 'select')"
+                        + " from pg_tables where tablename = 'highlander_outputs'";
 
         assertThat(locks.jobRecords().replace(ID, "", "one")).isTrue();
         outputs.remove(Key.of("backup"));

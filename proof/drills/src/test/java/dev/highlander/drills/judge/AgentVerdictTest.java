@@ -30,7 +30,8 @@ class AgentVerdictTest {
     }
 
     private static List<String> ofRuns(Fault fault, Outcome outcome, Instant due, Start... starts) {
-        RunRecord entry = new RunRecord(TICK, TICK, 1, outcome, 1, false, "a", 1, Optional.empty(), Optional.empty(), "");
+        RunRecord entry =
+                new RunRecord(TICK, TICK, 1, outcome, 1, false, "a", 1, Optional.empty(), Optional.empty(), "");
         List<Strike> strikes = List.of(new Strike(fault, "a", END, END, Set.of("k")));
         return new AgentVerdict(List.of(starts), strikes, Map.of("k", List.of(entry)), List.of(due), List.of())
                 .violations();

@@ -36,7 +36,8 @@ public final class OutputTable {
 
     public boolean replace(Key key, String expected, String version, byte[] content, Instant now)
             throws SQLException, RefusedException {
-        String insert = "insert into highlander_output (version_kept, retained_ms, bytes_kept, key_id) values (?, ?, ?, ?)";
+        String insert =
+                "insert into highlander_output (version_kept, retained_ms, bytes_kept, key_id) values (?, ?, ?, ?)";
         String update = "update highlander_output set version_kept = ?, retained_ms = ?, bytes_kept = ?"
                 + " where key_id = ? and version_kept = ?";
         Sql sql = expected.isEmpty()

@@ -183,7 +183,8 @@ final class StoreSession {
         }
         actions.forEach(this::carryOut);
         if (!protocol.isClosing()) { // the end of the run is then no trouble
-            conditions.become(troubles.condition(wasReady, notesRead == notesWanted, store.warning()), telling::execute);
+            conditions.become(
+                    troubles.condition(wasReady, notesRead == notesWanted, store.warning()), telling::execute);
         }
         if (protocol.isFinished()) {
             end();
