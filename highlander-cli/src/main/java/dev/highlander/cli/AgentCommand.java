@@ -98,6 +98,7 @@ final class AgentCommand extends PlaceCommand {
     @Override
     public Integer call() throws InterruptedException {
         logging.configure();
+        logging.leaveOutAdvice();
         Path given = file;
         if (given == null) {
             throw FailedException.usage(

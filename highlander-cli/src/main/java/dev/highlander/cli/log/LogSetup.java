@@ -59,6 +59,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         for (String name : Logging.ALWAYS_SHOWN) {
             context.getLogger(name).setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.INFO : level);
         }
+        if (!Logging.hasAdvice()) {
+            context.getLogger(Logging.ADVICE).setLevel(Level.OFF);
+        }
         context.getLogger(Logging.JOBS).setLevel(root.getLevel());
         context.getLogger("org.jgroups").setLevel(level); // the lock service already reports JGroups' warnings, once
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

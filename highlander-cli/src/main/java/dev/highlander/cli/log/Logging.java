@@ -16,8 +16,13 @@ public final class Logging {
     /** The level of SLF4J's own messages, such as the warning that two threads began to log at once. */
     private static final String INTERNAL = "slf4j.internal.verbosity";
 
+    private static final String WITHOUT_ADVICE = "highlander.log.withoutAdvice";
+
+    /** The logger that recommends the setting {@code listen}. */
+    static final String ADVICE = "dev.highlander.advice";
+
     /** The loggers that are shown without {@code -v}: requests of other nodes and operators, and advice on settings. */
-    static final List<String> ALWAYS_SHOWN = List.of("dev.highlander.requests", "dev.highlander.advice");
+    static final List<String> ALWAYS_SHOWN = List.of("dev.highlander.requests", ADVICE);
 
     /** The logger of jobs, whose warnings are shown without {@code -v}. They name each tick that does not run. */
     static final String JOBS = "dev.highlander.job";
@@ -60,6 +65,15 @@ public final class Logging {
             Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> System.getLogger("dev.highlander.cli")
                     .log(Level.ERROR, "A thread has crashed because of a bug: " + thread.getName(), thrown));
         }
+    }
+
+    /** For a command that has no use for {@code listen}. Call this before anything is logged. */
+    public void leaveOutAdvice() {
+        System.setProperty(WITHOUT_ADVICE, "true");
+    }
+
+    static boolean hasAdvice() {
+        return !Boolean.getBoolean(WITHOUT_ADVICE);
     }
 
     static String chosenLevel() {
