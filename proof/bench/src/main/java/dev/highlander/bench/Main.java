@@ -23,12 +23,12 @@ public final class Main {
             Highlander's locks and tables, a plain pg_advisory_lock, Spring Integration and ShedLock. On Kubernetes:
             Highlander and fabric8's elector. On Redis: Highlander and Spring Integration. Also Curator on a ZooKeeper,
             and Pekko's cluster singleton. Each is told to give up a holder that has been silent for 2 s.
-            Up to five faults, each N times, 3 unless given; a round takes some eight minutes. Then it prints what the
+            Up to five faults, each N times, 3 unless given; a round takes some ten minutes. Then it prints what the
             judge found in the logs of all processes: medians of times, and the longest time for which two worked at
             once ("for good": until one was killed, after 4 s). With words, only the rows whose title contains one of
             them. Kubernetes needs kube-apiserver and etcd on the PATH, and Redis needs valkey-server.
 
-            defaults: the same with each system's default timeout, and three faults. A round takes some 20 minutes.
+            defaults: the same with each system's default timeout, and three faults. A round takes some 30 minutes.
 
             ticks: counts the ticks of scheduled jobs that ran twice, were lost or came late, with Highlander, ShedLock and
             db-scheduler. Each fault strikes N times, 2 unless given, and takes a minute. The faults are deployment, kill,
@@ -95,9 +95,7 @@ public final class Main {
         Path logs = Files.createTempDirectory("highlander-bench-");
         long seed = System.nanoTime() & 0xffff;
         Map<Rival, Verdict> verdicts = comparison.run(rivals, rounds, seed, logs);
-        Path plot = Files.writeString(logs.resolve("takeover.svg"), Plot.of(verdicts));
-        System.out.println(
-                "\n" + rounds + " of each fault, seed " + seed + "; logs in " + logs + ", a picture in " + plot + "\n");
+        System.out.println("\n" + rounds + " of each fault, seed " + seed + "; logs in " + logs + "\n");
         System.out.print(Table.of(verdicts));
     }
 }

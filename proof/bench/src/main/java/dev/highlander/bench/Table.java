@@ -47,11 +47,6 @@ final class Table {
         return figures.isScattered() ? time(figures.min()) + " to " + time(figures.max()) : time(figures.median());
     }
 
-    static OptionalLong median(Verdict verdict, Fault fault, Function<Takeover, OptionalLong> which) {
-        Figures figures = figures(verdict, fault, which);
-        return figures.count() == 0 ? OptionalLong.empty() : OptionalLong.of(figures.median());
-    }
-
     private static Figures figures(Verdict verdict, Fault fault, Function<Takeover, OptionalLong> which) {
         List<Takeover> takeovers = verdict.takeovers().stream()
                 .filter(takeover -> takeover.fault() == fault && takeover.hit())
@@ -72,7 +67,7 @@ final class Table {
         return longest >= Comparison.LOOK * 9 / 10 ? "for good" : time(longest);
     }
 
-    static String time(long nanos) {
+    private static String time(long nanos) {
         return nanos < 1_000_000_000L
                 ? Figures.millis(nanos) + " ms"
                 : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
