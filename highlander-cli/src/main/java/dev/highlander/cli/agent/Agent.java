@@ -14,6 +14,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.StuckChildException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -96,7 +97,14 @@ public final class Agent {
         this.parts = parts;
         this.highlander = highlander;
         this.account = account;
-        this.publisher = new Publisher(parts, this::listing, this::isScheduled);
+        this.publisher = new Publisher(parts, this::listing, this::isScheduled, this::renewTerms);
+    }
+
+    /** Ends the terms of the scheduled jobs, after their present runs. */
+    private void renewTerms() {
+        jobs().stream()
+                .filter(each -> each.job().timing().isPresent())
+                .forEach(each -> each.singleton().stepDown(Duration.ZERO));
     }
 
     /** Applies a reading of the file, or refuses it whole. Calls must not overlap. */

@@ -85,10 +85,11 @@ final class AgentPage implements StatusServer.Page {
         }
         agent.unfit().keySet().forEach(key -> problems.add(key + " can't run on this machine; the log says why"));
         problems.addAll(parts.keeper().problems());
-        agent.jobs().stream()
+        List<JobStatus> jobs = agent.jobs().stream()
                 .flatMap(each -> each.singleton().jobs().stream())
-                .filter(JobStatus::overdue)
-                .forEach(job -> problems.add(job.label() + " is overdue"));
+                .toList();
+        jobs.stream().flatMap(job -> job.problem().stream()).distinct().forEach(problems::add);
+        jobs.stream().filter(JobStatus::overdue).forEach(job -> problems.add(job.label() + " is overdue"));
         Map<String, @Nullable Object> fields = Health.fields(complaint());
         fields.put("problems", problems);
         return fields;

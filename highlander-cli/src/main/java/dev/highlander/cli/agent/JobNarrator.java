@@ -29,7 +29,7 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
                                             + " was killed and has not ended. It may hang in the kernel, on a network file system for example.",
                                     details)));
         } else if (change.to() == State.STOPPING && !lost.isEmpty()) {
-            narrator.say(lost + (isDaemon ? "stopping " + program : "a run would be stopped"), details);
+            narrator.say(lost + (isDaemon ? "stopping " + program : "stopping its run, if it has one"), details);
         } else if (isDaemon) {
             ofDaemon(change, details);
         }

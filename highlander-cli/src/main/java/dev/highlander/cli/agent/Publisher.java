@@ -20,12 +20,15 @@ import java.util.function.Supplier;
 final class Publisher {
     private static final long PAUSE_MILLIS = 200;
     private static final long RETRY_MILLIS = 5_000;
+    /** The pause between two looks for a missing store. It is longer than the time for which jobs remember its absence. */
+    private static final long LOOK_MILLIS = 11_000;
     /** An asker repeats its question. It gets a second answer only if the first may have been lost. */
     private static final long REPEAT_NANOS = 3_000_000_000L;
 
     private final Agent.Parts parts;
     private final Supplier<Listing> listing;
     private final Predicate<Key> isScheduled;
+    private final Runnable renewTerms;
     /** Has two threads, so that a slow store does not delay the listing. */
     private final ScheduledExecutorService work =
             Executors.newScheduledThreadPool(2, Threads.named("highlander-publish"));
@@ -38,9 +41,13 @@ final class Publisher {
     /** Is prepared beforehand, because the answer must precede that to the roll call. */
     private volatile Function<String, List<String>> answers = call -> List.of();
 
-    private boolean hasComplained; // guarded by marking
+    // Guarded by marking.
+    private boolean hasComplained;
+    private boolean lacksStore;
 
-    Publisher(Agent.Parts parts, Supplier<Listing> listing, Predicate<Key> isScheduled) {
+    /** {@code renewTerms} runs when a missing store has appeared, because a job looks for its store only at the start of a term. */
+    Publisher(Agent.Parts parts, Supplier<Listing> listing, Predicate<Key> isScheduled, Runnable renewTerms) {
+        this.renewTerms = renewTerms;
         this.parts = parts;
         this.listing = listing;
         this.isScheduled = isScheduled;
@@ -88,7 +95,14 @@ final class Publisher {
         }
         synchronized (marking) {
             try {
-                AgentRecords.update(parts.locks().jobRecords(), parts.file(), isScheduled);
+                boolean isStored = AgentRecords.update(parts.locks().jobRecords(), parts.file(), isScheduled);
+                if (!isStored) {
+                    once(isMarkingDue, LOOK_MILLIS, this::mark);
+                } else if (lacksStore) {
+                    parts.narrator().mention("the records of jobs can be stored now; each job moves its record there shortly");
+                    var unused = work.schedule(renewTerms, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                }
+                lacksStore = !isStored;
                 hasComplained = false;
             } catch (RuntimeException e) {
                 if (!hasComplained && parts.locks().condition().isReached()) {

@@ -34,10 +34,12 @@ public final class AgentRecords {
     /**
      * Marks the records of {@code file} whose jobs are no longer scheduled. Blocks, and throws {@link LocksUnavailableException} if the
      * store gives no answer.
+     *
+     * @return false if there is no store
      */
-    public static void update(JobRecords store, String file, Predicate<Key> isScheduled) {
+    public static boolean update(JobRecords store, String file, Predicate<Key> isScheduled) {
         if (store.absence().isPresent()) {
-            return;
+            return false;
         }
         String mark = mark(file);
         Map<String, String> all = store.readAll();
@@ -52,6 +54,7 @@ public final class AgentRecords {
                 store.replace(id, text, text.replace(mark, REMOVED_MARK)); // fails if another node has taken the job
             }
         });
+        return true;
     }
 
     static boolean isRemoved(String text) {

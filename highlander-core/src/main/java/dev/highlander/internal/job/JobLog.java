@@ -106,7 +106,7 @@ final class JobLog {
         LOG.log(
                 isUnwanted(why) ? Level.WARNING : Level.INFO,
                 "Only running nodes know what jobs have run. When all nodes stop, history and missed ticks are forgotten, and rates"
-                        + " and delays begin anew. " + why);
+                        + " and delays begin anew. A job looks for a store again when its key changes hands. " + why);
     }
 
     /** Logs that the store has failed, or works again. */

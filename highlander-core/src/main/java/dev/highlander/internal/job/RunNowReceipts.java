@@ -35,8 +35,8 @@ final class RunNowReceipts {
                         + " Ask on that node, or let the nodes store these records.";
             case NOT_FOR_ANYBODY ->
                 refuses + "it stores no records of jobs, so nothing checks this program's right."
-                        + " Let the nodes store these records, allow it with JobSpec.startedByAnybody(),"
-                        + " or ask from a node that has the job.";
+                        + " Let the nodes store these records, allow it with JobSpec.startedByAnybody()"
+                        + " (in a job file: started-by-anybody), or ask from a node that has the job.";
             case OTHER_LOGIN ->
                 refuses + "the request came from another login than its own, and it stores no records of jobs."
                         + " Ask on that node, or let the nodes store these records.";
