@@ -68,8 +68,10 @@ class ExplainTest {
                 .contains("Never two; worst overlap 0 s.")
                 .contains("It is stopped\n      its copy: told to stop; killed after 2 s\n      the next one: at once")
                 .contains("Its process is killed\n      its copy: killed by the guard\n      the next one: 5.3 s")
-                .contains("its copy: killed by the guard within 2.7 s of the last check\n"
-                        + "      the next one: 5.4 s after the last check, if that was announced; else 9.2 s\n")
+                .contains("""
+                        its copy: killed by the guard within 2.7 s of the last check
+                              the next one: 5.4 s after the last check, if that was announced; else 9.2 s
+                        """)
                 .contains(
                         "It is cut off from the database\n      its copy: told to stop within 1.8 s of the last check,"
                                 + " killed after 900 ms, dead within 3 s\n      the next one: 5.4 s after the last check")

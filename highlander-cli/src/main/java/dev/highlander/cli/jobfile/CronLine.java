@@ -83,7 +83,7 @@ record CronLine(String schedule, String user, String script, List<String> input)
         if (input.isEmpty()) {
             return command;
         }
-        StringBuilder piped = new StringBuilder("printf '%s\\n'");
+        StringBuilder piped = new StringBuilder().append("printf '%s\\n'");
         input.forEach(
                 line -> piped.append(" '").append(line.replace("'", "'\\''")).append('\''));
         return piped + " | ( " + command + (command.contains("#") ? "\n)" : " )");

@@ -131,7 +131,7 @@ class ListenAutoTest {
     /** The guard waits longer for the port than the server keeps a silent session of this lease. */
     @Test
     void a_taken_port_is_reported_and_the_command_runs_all_the_same() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Wrapper run = run(postgres, "echo up", "--listen=auto:" + taken.getLocalPort(), "--lease=3s");
 
             assertThat(run.awaitErr("[NOT_LISTENING]")).contains("127.0.0.1:" + taken.getLocalPort());
@@ -141,7 +141,7 @@ class ListenAutoTest {
 
     @Test
     void on_tables_the_port_after_a_named_one_must_be_free() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Wrapper run = run(tables, "true", "--listen=127.0.0.1:" + (taken.getLocalPort() - 1));
 
             assertThat(run.await()).isEqualTo(71);

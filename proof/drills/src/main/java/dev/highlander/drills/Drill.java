@@ -139,6 +139,7 @@ public final class Drill {
                 awaitTakeover(fault, at);
                 cluster.site().repair(fault);
             }
+            case SIGKILL_GUARD, DRAIN, RELOAD -> throw new IllegalArgumentException("Only agents have this: " + fault);
         }
     }
 

@@ -126,7 +126,7 @@ class ListenTest {
 
     @Test
     void a_named_address_that_is_taken_is_refused() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + taken.getLocalPort();
             for (String kind : List.of("", "tables:")) {
                 UrlTest.assertRefused(
