@@ -99,7 +99,8 @@ final class Publisher {
                 if (!isStored) {
                     once(isMarkingDue, LOOK_MILLIS, this::mark);
                 } else if (lacksStore) {
-                    parts.narrator().mention("the records of jobs can be stored now; each job moves its record there shortly");
+                    parts.narrator()
+                            .mention("the records of jobs can be stored now; each job moves its record there shortly");
                     var unused = work.schedule(renewTerms, LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 }
                 lacksStore = !isStored;

@@ -83,7 +83,9 @@ final class CrontabReader {
                     "Each command begins with the name of a user. If that is a column of users, import the file from a"
                             + " directory called cron.d.");
         }
-        if (hasUsers && !isOfSystem && !jobs.stream().allMatch(job -> isUser(CronLine.possibleUser(lines.get(job.line - 1))))) {
+        if (hasUsers
+                && !isOfSystem
+                && !jobs.stream().allMatch(job -> isUser(CronLine.possibleUser(lines.get(job.line - 1))))) {
             remarks.add(
                     Errors.WHOLE_FILE,
                     "A line has root after its schedule, so that word is taken for the user in all lines. Some of these"

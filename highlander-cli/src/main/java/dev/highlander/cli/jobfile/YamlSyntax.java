@@ -61,7 +61,8 @@ final class YamlSyntax {
                 line = repair(e);
             } catch (YamlEngineException | IllegalArgumentException e) {
                 throw new Refusal(
-                        Errors.WHOLE_FILE, "The file is not valid YAML. Check its \\ escapes, and lines that begin with a percent sign.");
+                        Errors.WHOLE_FILE,
+                        "The file is not valid YAML. Check its \\ escapes, and lines that begin with a percent sign.");
             }
             if (repairs == MOST_REPAIRS) {
                 throw new Refusal(line, "The check stopped here. Correct the errors so far, and check again.");

@@ -78,7 +78,9 @@ final class Overview {
                 List<Listing> listings = service.visit((nodes, notes, patience) ->
                         listings(new Requester(nodes, notes, "", Node.here().name(), patience), survey));
                 files = JobFiles.of(listings, held(), only);
-                if (listings.isEmpty() && held().isEmpty() && history.filter(History::hasAgents).isPresent()) {
+                if (listings.isEmpty()
+                        && held().isEmpty()
+                        && history.filter(History::hasAgents).isPresent()) {
                     add("No agent is running. So no scheduled job will begin, and daemons are not listed.");
                 }
                 if (asksFreely && history.isPresent() && lacksRecords(history.get(), files)) {

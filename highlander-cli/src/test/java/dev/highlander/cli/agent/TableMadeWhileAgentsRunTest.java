@@ -35,9 +35,11 @@ class TableMadeWhileAgentsRunTest extends Agents {
 
             statement.execute(String.join(";", PostgresLedger.jobRecords("public", List.of(role))));
 
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> statement
-                    .executeQuery("select 1 from highlander_jobs t where t::text like '%report%'")
-                    .next());
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> statement
+                            .executeQuery("select 1 from highlander_jobs t where t::text like '%report%'")
+                            .next());
             agent.signal("TERM");
             assertThat(agent.await()).isZero();
         }
