@@ -81,7 +81,7 @@ final class Overview {
                 if (listings.isEmpty()
                         && held().isEmpty()
                         && history.filter(History::hasAgents).isPresent()) {
-                    add("No agent is running. So no scheduled job will begin, and daemons are not listed.");
+                    add("No agent answers. If none is running, their jobs do not run either.");
                 }
                 if (asksFreely && history.isPresent() && lacksRecords(history.get(), files)) {
                     history = Optional.of(History.read(service, directory, Optional.of(survey)));

@@ -44,6 +44,6 @@ class TableMadeWhileAgentsRunTest extends Agents {
             assertThat(agent.await()).isZero();
         }
         assertThat(askHere("history")).contains("succeeded");
-        assertThat(askHere("status")).contains("No agent is running");
+        assertThat(askHere("status")).contains("No agent answers");
     }
 }

@@ -44,7 +44,7 @@ final class DrillNode {
             }
             """;
 
-    /** What a node runs. */
+    /** The kind of child that a node runs. */
     enum Kind {
         /** A task, without certificates of death. */
         PLAIN,

@@ -34,7 +34,7 @@ final class SimNode {
 
     private Set<String> watched = Set.of();
 
-    /** What a node runs, and whether it listens. */
+    /** The children of a node, and whether it listens. */
     enum Kind {
         DOES_NOT_LISTEN,
         TASKS,

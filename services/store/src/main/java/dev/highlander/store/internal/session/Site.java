@@ -3,7 +3,7 @@ package dev.highlander.store.internal.session;
 import dev.highlander.spi.Listen;
 
 /**
- * Where a node finds its store, and where other nodes find the node.
+ * The address of a node's store, and the address at which other nodes find the node.
  *
  * @param name names the store for people
  * @param server the store's URL or hosts
