@@ -19,6 +19,7 @@ import dev.highlander.postgres.internal.session.RosterReader;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.postgres.internal.session.SessionConnection.Notification;
 import dev.highlander.postgres.internal.session.Sql;
+import dev.highlander.spi.TermHistory;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -64,33 +65,48 @@ final class KeyReader {
 
     /** Returns a directory that makes a connection of its own for each reading. */
     static KeyDirectory directory(Connector server, Namespace namespace) {
-        return new KeyDirectory() {
-            @Override
-            public List<Entry> read() {
-                return KeyReader.read(server, namespace, PATIENCE);
-            }
+        return new Directory(server, namespace);
+    }
 
-            @Override
-            public List<Entry> glance() {
-                return KeyReader.read(server, namespace, Intervals.ANSWER_TIME);
-            }
+    private record Directory(Connector server, Namespace namespace) implements KeyDirectory, TermHistory {
+        @Override
+        public List<Entry> read() {
+            return KeyReader.read(server, namespace, PATIENCE);
+        }
 
-            /** A key is listed by its number if its holder does not answer. */
-            @Override
-            public boolean isListedAs(Key key, Key listed) {
-                return KeyDirectory.super.isListedAs(key, listed)
-                        || Stream.of(key, key.normal())
-                                .anyMatch(each -> each instanceof Key.Named text
-                                        && listed.equals(Key.number(text.hash(namespace))));
-            }
+        @Override
+        public List<Entry> glance() {
+            return KeyReader.read(server, namespace, Intervals.ANSWER_TIME);
+        }
 
-            @Override
-            public Roster roster() {
-                return Visits.ask(
-                        server.forVisitor("highlander-status"),
-                        link -> RosterReader.read(link.connection(), namespace));
-            }
-        };
+        /** A key is listed by its number if its holder does not answer. */
+        @Override
+        public boolean isListedAs(Key key, Key listed) {
+            return KeyDirectory.super.isListedAs(key, listed)
+                    || Stream.of(key, key.normal())
+                            .anyMatch(each ->
+                                    each instanceof Key.Named text && listed.equals(Key.number(text.hash(namespace))));
+        }
+
+        @Override
+        public Roster roster() {
+            return Visits.ask(
+                    server.forVisitor("highlander-status"), link -> RosterReader.read(link.connection(), namespace));
+        }
+
+        @Override
+        public Optional<List<Recorded>> terms(int limit) {
+            return Visits.ask(
+                            server.forVisitor("highlander-history"),
+                            link -> PostgresLedger.history(link.connection(), namespace, Optional.empty(), limit))
+                    .map(terms -> terms.stream().map(Directory::recorded).toList());
+        }
+
+        private static Recorded recorded(LedgerTerm term) {
+            boolean lost = term.outcome() == LedgerTerm.Outcome.LOST;
+            return new Recorded(
+                    term.key(), term.token(), term.node(), term.started(), term.ended(), lost, term.reason());
+        }
     }
 
     /**

@@ -105,22 +105,31 @@ public final class PostgresLedger {
      * @throws UnavailableException if the server can't be asked, or there is no ledger
      */
     public static List<LedgerTerm> history(DatabaseUrl url, Namespace namespace, Optional<Key> key, int limit) {
-        return Visits.ask(url, "highlander-history", link -> {
-            List<LedgerAdmission.Found> found = LedgerAdmission.all(link.connection(), namespace);
-            if (found.isEmpty()) {
-                throw new RefusedException(LedgerProblems.noHistory(LedgerTable.nameOf(namespace)));
-            }
-            String sql = LedgerSql.of(found.get(0).table(), Timeline.UNKNOWN).history();
-            LockId lock = key.map(k -> LockId.of(k, namespace)).orElse(LockId.of(0));
-            TableAccess access = TableAccess.of(link.connection(), found.get(0).table());
-            try {
-                return terms(link.connection(), sql, List.of(key.isEmpty(), lock, limit)).stream()
-                        .map(Held::term)
-                        .toList();
-            } catch (SQLException e) {
-                throw access.explain(link.connection(), e, TableAccess.READ);
-            }
-        });
+        return Visits.ask(
+                url,
+                "highlander-history",
+                link -> history(link.connection(), namespace, key, limit)
+                        .orElseThrow(
+                                () -> new RefusedException(LedgerProblems.noHistory(LedgerTable.nameOf(namespace)))));
+    }
+
+    /** Returns empty if there is no ledger. */
+    static Optional<List<LedgerTerm>> history(Connection connection, Namespace namespace, Optional<Key> key, int limit)
+            throws Exception {
+        List<LedgerAdmission.Found> found = LedgerAdmission.all(connection, namespace);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        String sql = LedgerSql.of(found.get(0).table(), Timeline.UNKNOWN).history();
+        LockId lock = key.map(k -> LockId.of(k, namespace)).orElse(LockId.of(0));
+        TableAccess access = TableAccess.of(connection, found.get(0).table());
+        try {
+            return Optional.of(terms(connection, sql, List.of(key.isEmpty(), lock, limit)).stream()
+                    .map(Held::term)
+                    .toList());
+        } catch (SQLException e) {
+            throw access.explain(connection, e, TableAccess.READ);
+        }
     }
 
     /**
