@@ -25,6 +25,7 @@
     <module>services/jdbc</module>
     <module>services/postgres</module>
     <module>highlander-micrometer</module>
+    <module>highlander-page</module>
     <module>services/cluster</module>
     <module>services/store</module>
     <module>services/kubernetes</module>

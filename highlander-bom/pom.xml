@@ -61,6 +61,11 @@
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
+        <artifactId>highlander-page</artifactId>
+        <version>0.3.0-SNAPSHOT</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
         <artifactId>highlander-cluster</artifactId>
         <version>0.3.0-SNAPSHOT</version>
       </dependency>

@@ -9,11 +9,18 @@ module dev.highlander.core {
     exports dev.highlander.lock;
     exports dev.highlander.spi;
     exports dev.highlander.supervisor;
+    exports dev.highlander.internal.hint to
+            dev.highlander.page;
+    exports dev.highlander.internal.job to
+            dev.highlander.page;
     exports dev.highlander.internal.lifeline to
             dev.highlander.postgres;
+    exports dev.highlander.internal.singleton to
+            dev.highlander.page;
     exports dev.highlander.internal.thread to
             dev.highlander.cluster,
             dev.highlander.jdbc,
+            dev.highlander.page,
             dev.highlander.postgres,
             dev.highlander.spring;
     exports dev.highlander.time;

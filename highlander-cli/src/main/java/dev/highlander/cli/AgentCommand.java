@@ -12,15 +12,16 @@ import dev.highlander.cli.jobfile.CrontabImport;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.jobfile.NextTicks;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.page.PageOptions;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.HttpOptions;
-import dev.highlander.cli.run.StatusServer;
 import dev.highlander.spi.Listen;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -92,6 +93,9 @@ final class AgentCommand extends PlaceCommand {
     @Mixin
     private final OutputFiles outputs = new OutputFiles();
 
+    @Mixin
+    private final PageOptions page = new PageOptions();
+
     @Option(names = "--quiet", order = 89, description = "Write only warnings, failures and the output of the jobs.")
     private boolean quiet;
 
@@ -144,7 +148,12 @@ final class AgentCommand extends PlaceCommand {
         Place place = where.place(environment, how, Listen.OFF, guards::ignore);
         Narrator narrator = new Narrator(
                 err, false, logging.format(), Map.of("node", how.node().name()), quiet);
-        StatusServer server = http.open(narrator);
+        if (!http.isGiven()) {
+            page.refuseUnused();
+        }
+        Optional<AgentProcess.Port> port = http.isGiven()
+                ? Optional.of(new AgentProcess.Port(page.access(), Objects.requireNonNull(http.open(narrator))))
+                : Optional.empty();
         guards.start(environment, place.lease(how), narrator);
         AgentProcess process = new AgentProcess(
                 path,
@@ -155,6 +164,6 @@ final class AgentCommand extends PlaceCommand {
                 new OutputLog(out, logging.format()),
                 outputs.directory(environment),
                 environment);
-        return process.run(jobs, how, server);
+        return process.run(jobs, how, port);
     }
 }

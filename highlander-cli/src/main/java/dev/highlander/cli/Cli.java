@@ -64,6 +64,7 @@ final class Cli {
         commands.put("run", RunCommand::new);
         commands.put("agent", AgentCommand::new);
         commands.put("status", StatusCommand::new);
+        commands.put("page", PageCommand::new);
         commands.put("where", WhereCommand::new);
         commands.put("step-down", StepDownCommand::new);
         commands.put("move", MoveCommand::new);

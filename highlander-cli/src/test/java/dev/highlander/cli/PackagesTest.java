@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class PackagesTest {
     private static final List<String> ORDER =
-            List.of(".input", ".log", ".report", ".place", ".run", ".guard", ".jobfile", ".agent", "");
+            List.of(".input", ".log", ".report", ".place", ".run", ".page", ".guard", ".jobfile", ".agent", "");
 
     private static final Pattern USE =
             Pattern.compile("dev\\.highlander\\.cli([.\\w]*) +-> dev\\.highlander\\.cli([.\\w]*) ");

@@ -6,6 +6,8 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.LogSetup;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.page.PageOptions;
+import dev.highlander.cli.page.PlaceSource;
 import dev.highlander.cli.place.Hurry;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
@@ -21,28 +23,33 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
+import dev.highlander.page.internal.Page;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The life of {@code highlander agent}: its connection, its port, its signals and its end. */
 public final class AgentProcess {
     private final Path file;
     private final Account account;
     private final Agent.Parts parts;
+    private final OutputFolder outputs;
     private final ExecutorService reloads = Executors.newSingleThreadExecutor(Threads.named("highlander-reload"));
     /** Completes with the exit status. */
     private final CompletableFuture<Integer> ends = new CompletableFuture<>();
 
     /** The lock service of an agent, and its settings. */
     public record Connection(Place place, Namespace namespace, NodeOptions how) {}
+
+    /** The port of {@code --http}, and who may use the page there. */
+    public record Port(PageOptions.Access access, StatusServer server) {}
 
     /** Connects, and starts no job yet. */
     public AgentProcess(
@@ -58,6 +65,7 @@ public final class AgentProcess {
         Locks locks = to.place.open(to.how.node(), lease);
         this.file = file;
         this.account = account;
+        this.outputs = new OutputFolder(outputDirectory, to.namespace);
         this.parts = new Agent.Parts(
                 Survey.machineOf(to.how.node().name()) + " "
                         + file.toAbsolutePath().normalize(),
@@ -68,21 +76,21 @@ public final class AgentProcess {
                 guards,
                 narrator,
                 log,
-                new OutputKeeper(new OutputFolder(outputDirectory, to.namespace), locks, narrator),
+                new OutputKeeper(outputs, locks, narrator),
                 new AtomicLong(),
                 environment);
     }
 
     /** Runs the jobs until a signal comes or the first connection fails, and returns the exit status. */
-    public int run(JobFile first, NodeOptions how, @Nullable StatusServer server) {
+    public int run(JobFile first, NodeOptions how, Optional<Port> port) {
         Locks locks = parts.locks();
         Highlander highlander = Run.highlander(locks, how.storedRequestsOnly());
-        MetricsPage metrics = server == null ? null : new MetricsPage(locks);
+        MetricsPage metrics = port.isEmpty() ? null : new MetricsPage(locks);
         Agent agent = new Agent(parts, metrics == null ? highlander : highlander.listener(metrics.listener()), account);
         AgentPage page = new AgentPage(agent, parts);
-        if (server != null && metrics != null) {
+        if (metrics != null) {
             page.addTo(metrics);
-            server.show(page, metrics);
+            serve(port.orElseThrow(), page, metrics);
         }
         if (!how.storedRequestsOnly()) {
             var unused = locks.messages()
@@ -105,6 +113,13 @@ public final class AgentProcess {
         parts.narrator().close();
         LogSetup.end();
         return status;
+    }
+
+    private void serve(Port port, AgentPage state, MetricsPage metrics) {
+        PlaceSource source = new PlaceSource(parts.place().copy(), outputs, Optional.of(parts.locks()));
+        Page page = port.access.page(source, parts.namespace(), Page.LINGER_OF_NODE);
+        port.server.add(port.access.routes(page, port.server));
+        port.server.show(state, metrics);
     }
 
     private void reload(Agent agent, Supplier<JobFile> reading) {

@@ -1,6 +1,6 @@
 package dev.highlander.cli.agent;
 
-import dev.highlander.cli.place.LastOutput;
+import dev.highlander.internal.job.LastOutput;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Arrays;

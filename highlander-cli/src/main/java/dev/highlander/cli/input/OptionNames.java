@@ -9,6 +9,7 @@ import java.util.Set;
 public final class OptionNames {
     public static final Set<String> ALL = Set.of(
             "address",
+            "allow-host",
             "allow-visible-password",
             "backoff",
             "bind",
@@ -17,6 +18,7 @@ public final class OptionNames {
             "config",
             "connect",
             "connect-timeout",
+            "control",
             "database",
             "detection",
             "directory",
@@ -74,6 +76,7 @@ public final class OptionNames {
             "takeover-within",
             "time-limit",
             "to",
+            "token-file",
             "user",
             "verbose",
             "watch");

@@ -16,9 +16,15 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Node;
+import dev.highlander.page.internal.Picture;
+import dev.highlander.page.internal.Source;
 import dev.highlander.spi.LockService;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -33,6 +39,8 @@ final class Overview {
     private final Status status;
     private final Optional<Key> only;
     private final List<String> gaps;
+    private final List<String> silent = new ArrayList<>();
+    private boolean storesRuns;
 
     Overview(LockService service, KeyDirectory directory, Status status, Optional<Key> only) {
         this.service = service;
@@ -92,6 +100,7 @@ final class Overview {
         } catch (LocksUnavailableException e) {
             add("The nodes can't be asked for their jobs. " + e.getMessage());
         }
+        storesRuns = history.filter(History::stored).isPresent();
         history = history.map(all -> all.only(only, Optional.empty()));
         history.ifPresent(selected -> selected.gaps().forEach(this::add));
         List<JobStatus> jobs = history.map(History::jobs).orElse(List.of()).stream()
@@ -101,13 +110,44 @@ final class Overview {
         return new Look(rows, standstills(), List.copyOf(gaps), jobs, files);
     }
 
+    Source.Reading reading() throws InterruptedException {
+        Look look = all();
+        Map<Key, Source.Declared> declared = new HashMap<>();
+        List<JobStatus> jobs = new ArrayList<>(look.jobs());
+        Set<Key> recorded = jobs.stream().map(job -> job.key().normal()).collect(Collectors.toSet());
+        for (JobFiles.Job job : look.files().jobs()) {
+            Key key = Key.parse(job.key());
+            List<String> findings = JobFiles.findings(job).stream()
+                    .map(finding -> Character.toUpperCase(finding.charAt(0)) + finding.substring(1) + ".")
+                    .toList();
+            declared.put(
+                    key, new Source.Declared(Picture.State.valueOf(job.state().toUpperCase(Locale.ROOT)), findings));
+            if (!recorded.contains(key.normal())) {
+                job.versions().get(0).schedule().ifPresent(schedule -> jobs.add(withoutRecord(key, schedule)));
+            }
+        }
+        List<String> refusing = look.files().agents().stream()
+                .filter(JobFiles.Agent::refused)
+                .map(JobFiles.Agent::node)
+                .toList();
+        Status whole = new Status(status.keys(), status.standstills(), look.gaps());
+        return new Source.Reading(whole, jobs, storesRuns, declared, silent, refusing);
+    }
+
+    /** A job has no record until an agent has held its key. */
+    private static JobStatus withoutRecord(Key key, String schedule) {
+        Optional<Instant> none = Optional.empty();
+        return new JobStatus(
+                key, key.toString(), schedule, none, none, none, false, false, Optional.empty(), List.of(), Map.of());
+    }
+
     private List<Listing> listings(Requester requester, Survey survey) throws InterruptedException {
         for (int calls = 1; ; calls++) {
             String call = UUID.randomUUID().toString();
             Requester.Poll poll = requester.poll(List.of(Listing.question(call)), survey, Optional.empty());
             Listing.Answers answers = Listing.answersTo(call, poll.texts());
             if (answers.isWhole() || calls == MOST_CALLS) {
-                List<String> silent = new ArrayList<>(poll.silent());
+                silent.addAll(poll.silent());
                 answers.listings().forEach(listing -> silent.remove(listing.node()));
                 Sentences.silence(silent).ifPresent(this::add);
                 if (!answers.isWhole()) {

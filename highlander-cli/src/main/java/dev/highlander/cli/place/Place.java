@@ -12,6 +12,7 @@ import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.internal.hint.Survey;
 import dev.highlander.internal.job.History;
+import dev.highlander.internal.job.LastOutput;
 import dev.highlander.internal.job.RunNow;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
@@ -24,6 +25,7 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Subscription;
+import dev.highlander.page.internal.Source;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockService.Visit;
@@ -58,6 +60,11 @@ public final class Place {
         this.namespace = namespace;
         this.service = service;
         this.drivers = drivers;
+    }
+
+    /** Returns a place for another thread. A key directory may cache its readings, and is not thread-safe. */
+    public Place copy() {
+        return new Place(kind, namespace, service, drivers);
     }
 
     /** Returns the lease that the options give, or else the lock service's default. */
@@ -183,6 +190,11 @@ public final class Place {
         return ask(new Overview(service, directory(), status(false), only)::all);
     }
 
+    /** Reads the same as {@link #overview}, for the page. */
+    public Source.Reading reading() {
+        return ask(new Overview(service, directory(), status(false), Optional.empty())::reading);
+    }
+
     /** Reads the last output of an agent's job. Empty if none is stored. Fails if this role may not read output. */
     public Optional<LastOutput> output(Key key) {
         if (service.isPeerToPeer()) { // it stores nothing, and a visit takes seconds
@@ -198,8 +210,9 @@ public final class Place {
     }
 
     /** Reuses one key directory, because it may cache its last reading. */
-    private KeyDirectory directory() {
+    public KeyDirectory directory() {
         if (directory == null) {
+            drivers.loadJdbcDriver();
             directory = service.keyDirectory();
         }
         return directory;

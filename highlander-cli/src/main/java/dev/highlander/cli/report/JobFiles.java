@@ -53,7 +53,7 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
         }
 
         /** The state of this job while no node holds its key. */
-        private String state() {
+        public String state() {
             Set<Kind> kinds = troubles.stream().map(Trouble::kind).collect(Collectors.toSet());
             if (kinds.contains(Kind.FAILING)) {
                 return "failing";
@@ -183,7 +183,8 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
         return lines;
     }
 
-    private static List<String> findings(Job job) {
+    /** Returns a clause for each difference between the files, and for each trouble on an agent. */
+    public static List<String> findings(Job job) {
         List<String> findings = new ArrayList<>();
         if (!job.missingOn.isEmpty()) {
             findings.add("not in the file of " + Sentences.list(job.missingOn));

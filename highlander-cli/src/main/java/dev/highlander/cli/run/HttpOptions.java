@@ -19,12 +19,12 @@ public final class HttpOptions {
             order = 50,
             converter = OfAddress.class,
             description = "Serve /health (200 or 503; a standby is healthy), /ready (200 while the command runs here),"
-                    + " /state (JSON) and /metrics (for Prometheus) at this address. Without HOST, only this"
-                    + " machine can connect.")
+                    + " /state (JSON) and /metrics (for Prometheus) at this address. An agent also serves"
+                    + " its page at /. Without HOST, only this machine can connect.")
     private @Nullable InetSocketAddress address;
 
     /** Reads {@code HOST:PORT}, or {@code PORT} alone for the loopback address. */
-    private static final class OfAddress extends Converters.Reader<InetSocketAddress> {
+    public static final class OfAddress extends Converters.Reader<InetSocketAddress> {
         @Override
         protected InetSocketAddress read(String text) {
             int colon = text.lastIndexOf(':');
@@ -48,18 +48,26 @@ public final class HttpOptions {
      */
     @Nullable
     public StatusServer open(Narrator narrator) {
-        InetSocketAddress wanted = address;
-        if (wanted == null) {
+        if (address == null) {
             return null;
         }
+        StatusServer server = open(address);
+        narrator.mention("answering at " + server.address());
+        return server;
+    }
+
+    public boolean isGiven() {
+        return address != null;
+    }
+
+    /** Throws {@link FailedException} if the address is unavailable. */
+    public static StatusServer open(InetSocketAddress wanted) {
         if (wanted.isUnresolved()) {
             throw FailedException.usage("The host of --http, " + PrintableText.of(wanted.getHostString())
                     + ", is unknown. Give an address of this machine, or 0.0.0.0 for all its addresses.");
         }
         try {
-            StatusServer server = StatusServer.open(wanted);
-            narrator.mention("answering at " + server.address());
-            return server;
+            return StatusServer.open(wanted);
         } catch (IOException e) {
             throw new FailedException(
                     ExitStatus.SYSTEM,

@@ -8,10 +8,11 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +26,24 @@ final class HttpPort {
     static final int MOST_CONNECTIONS = 64;
 
     private static final long LONGEST_EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A drain waits for its effect for over a minute. */
+    private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(3);
+
     private static final long LOOK_MILLIS = 1000;
     /** The pause after a failed accept, for example with too many open files. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** Gives the head and the body of the reply to a request. It must not block. */
+    interface Replies {
+        CompletableFuture<List<ByteBuffer>> to(IncomingRequest request);
+    }
+
     private static final class Client {
         private final SocketChannel channel;
-        private final long deadline = System.nanoTime() + LONGEST_EXCHANGE_NANOS;
-        private final RequestHead request = new RequestHead();
-        private @Nullable ByteBuffer reply;
+        private long deadline = System.nanoTime() + LONGEST_EXCHANGE_NANOS;
+        private final IncomingRequest request = new IncomingRequest();
+        private @Nullable CompletableFuture<List<ByteBuffer>> reply;
 
         Client(SocketChannel channel) {
             this.channel = channel;
@@ -64,14 +74,14 @@ final class HttpPort {
         return address;
     }
 
-    /** Answers until the process ends. {@code replies} gives all bytes of a reply, and must not block. */
-    void serve(Function<RequestHead, byte[]> replies) {
+    /** Answers until the process ends. */
+    void serve(Replies replies) {
         Thread thread = new Thread(() -> listen(replies), "highlander-http");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void listen(Function<RequestHead, byte[]> replies) {
+    private void listen(Replies replies) {
         while (true) {
             try {
                 selector.select(key -> talk(key, replies), LOOK_MILLIS);
@@ -79,15 +89,22 @@ final class HttpPort {
             } catch (IOException e) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
-            while (!clients.isEmpty()
-                    && (clients.size() > MOST_CONNECTIONS || System.nanoTime() - oldest().deadline > 0)) {
-                close(oldest());
+            for (Client client : List.copyOf(clients)) {
+                if (clients.size() > MOST_CONNECTIONS || System.nanoTime() - client.deadline > 0) {
+                    close(client);
+                } else {
+                    resumeIfAnswered(client);
+                }
             }
         }
     }
 
-    private Client oldest() {
-        return clients.iterator().next();
+    private void resumeIfAnswered(Client client) {
+        SelectionKey key = client.channel.keyFor(selector);
+        if (client.reply != null && client.reply.isDone() && key != null && key.interestOps() == 0) {
+            client.deadline = System.nanoTime() + LONGEST_EXCHANGE_NANOS;
+            key.interestOps(SelectionKey.OP_WRITE);
+        }
     }
 
     /** Accepts one connection a round, so that a request is read before later connections push it out. */
@@ -100,7 +117,7 @@ final class HttpPort {
         }
     }
 
-    private void talk(SelectionKey key, Function<RequestHead, byte[]> replies) {
+    private void talk(SelectionKey key, Replies replies) {
         if (!(key.attachment() instanceof Client client)) {
             return;
         }
@@ -110,10 +127,14 @@ final class HttpPort {
                 return;
             }
             if (client.reply == null && client.request.add(in.flip())) {
-                client.reply = ByteBuffer.wrap(replies.apply(client.request));
+                client.reply = replies.to(client.request);
             }
-            if (client.reply != null && client.reply.hasRemaining()) {
-                write(key, client.channel, client.reply);
+            if (client.reply != null && client.reply.isDone()) {
+                write(key, client.channel, client.reply.join());
+            } else if (client.reply != null) {
+                key.interestOps(0);
+                client.deadline = System.nanoTime() + LONGEST_WAIT_NANOS;
+                var unused = client.reply.whenComplete((reply, failure) -> selector.wakeup());
             }
         } catch (IOException | RuntimeException e) {
             close(client);
@@ -121,10 +142,13 @@ final class HttpPort {
     }
 
     /** Leaves the close to the client. Closing with unread input would reset the connection, and the reply might be lost. */
-    private static void write(SelectionKey key, SocketChannel channel, ByteBuffer reply) throws IOException {
-        channel.write(reply);
-        key.interestOps(reply.hasRemaining() ? SelectionKey.OP_WRITE : SelectionKey.OP_READ);
-        if (!reply.hasRemaining()) {
+    private static void write(SelectionKey key, SocketChannel channel, List<ByteBuffer> reply) throws IOException {
+        if (reply.stream().anyMatch(ByteBuffer::hasRemaining)) {
+            channel.write(reply.toArray(ByteBuffer[]::new));
+        }
+        boolean isSent = reply.stream().noneMatch(ByteBuffer::hasRemaining);
+        key.interestOps(isSent ? SelectionKey.OP_READ : SelectionKey.OP_WRITE);
+        if (isSent) {
             channel.shutdownOutput();
         }
     }

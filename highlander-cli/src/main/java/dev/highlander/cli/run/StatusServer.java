@@ -1,21 +1,47 @@
 package dev.highlander.cli.run;
 
+import dev.highlander.page.internal.Page.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the state of a run or an agent by HTTP. It changes nothing, and shows no secret. */
+/** Serves the state of a run or an agent by HTTP. Its own routes change nothing, and show no secret. */
 public final class StatusServer {
-    private static final String OK = "200 OK";
-    private static final String UNAVAILABLE = "503 Service Unavailable";
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+    private static final Map<Integer, String> PHRASES = Map.ofEntries(
+            Map.entry(OK, "OK"),
+            Map.entry(400, "Bad Request"),
+            Map.entry(401, "Unauthorized"),
+            Map.entry(403, "Forbidden"),
+            Map.entry(404, "Not Found"),
+            Map.entry(405, "Method Not Allowed"),
+            Map.entry(409, "Conflict"),
+            Map.entry(429, "Too Many Requests"),
+            Map.entry(431, "Request Header Fields Too Large"),
+            Map.entry(500, "Internal Server Error"),
+            Map.entry(UNAVAILABLE, "Service Unavailable"));
     /** HAProxy checks with OPTIONS by default, so that method gets the route's status too. */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     private final HttpPort port;
     private volatile @Nullable Pages pages;
+    private volatile Routes further = request -> Optional.empty();
+
+    /** Routes that come before this server's own. They must not block, and return empty for the requests of others. */
+    public interface Routes {
+        Optional<CompletableFuture<Reply>> answer(IncomingRequest request);
+    }
 
     /** The state of a run or an agent. Each text is JSON. No method may wait for the lock service. */
     public interface Page {
@@ -33,23 +59,6 @@ public final class StatusServer {
     /** The pages from which requests are answered. */
     private record Pages(Page status, MetricsPage metrics) {}
 
-    private record Reply(String status, String type, String body) {
-        static Reply json(String status, String json) {
-            return new Reply(status, "application/json", json + "\n");
-        }
-
-        static Reply error(String status, String words) {
-            return json(status, "{\"error\":\"" + words + "\"}");
-        }
-
-        byte[] bytes(boolean withBody) {
-            String head = "HTTP/1.1 " + status + "\r\nContent-Type: " + type + "\r\nContent-Length: "
-                    + body.getBytes(StandardCharsets.UTF_8).length
-                    + "\r\nAllow: GET, HEAD, OPTIONS\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n";
-            return (withBody ? head + body : head).getBytes(StandardCharsets.UTF_8);
-        }
-    }
-
     private StatusServer(HttpPort port) {
         this.port = port;
     }
@@ -57,7 +66,7 @@ public final class StatusServer {
     /** Opens the port. The server answers "starting" until {@link #show} is called. */
     static StatusServer open(InetSocketAddress address) throws IOException {
         StatusServer made = new StatusServer(new HttpPort(address));
-        made.port.serve(request -> made.answer(request).bytes(!request.method().equals("HEAD")));
+        made.port.serve(made::replyTo);
         return made;
     }
 
@@ -65,8 +74,16 @@ public final class StatusServer {
         pages = new Pages(status, metrics);
     }
 
+    public void add(Routes routes) {
+        further = routes;
+    }
+
+    public boolean isLoopback() {
+        return port.address().getAddress().isLoopbackAddress();
+    }
+
     /** The URL at which the server listens, with the actual port. */
-    String address() {
+    public String address() {
         return "http://" + shown(port.address());
     }
 
@@ -78,17 +95,42 @@ public final class StatusServer {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }
 
-    private Reply answer(RequestHead request) {
+    private CompletableFuture<List<ByteBuffer>> replyTo(IncomingRequest request) {
+        boolean isWellFormed = !request.isTooLarge() && request.path().isPresent();
+        Optional<CompletableFuture<Reply>> other = isWellFormed ? further.answer(request) : Optional.empty();
+        return other.orElseGet(() -> CompletableFuture.completedFuture(answer(request)))
+                .thenApply(reply -> bytes(reply, request));
+    }
+
+    private static List<ByteBuffer> bytes(Reply reply, IncomingRequest request) {
+        boolean takesPost =
+                request.path().filter(path -> path.endsWith("/api/request")).isPresent();
+        String head = "HTTP/1.1 " + reply.status() + " " + PHRASES.get(reply.status())
+                + "\r\nContent-Type: " + reply.type()
+                + "\r\nContent-Length: " + reply.body().length
+                + "\r\nDate: " + DateTimeFormatter.RFC_1123_DATE_TIME.format(OffsetDateTime.now(ZoneOffset.UTC))
+                + "\r\nAllow: " + (takesPost ? "POST" : "GET, HEAD, OPTIONS")
+                + (reply.status() == 401 ? "\r\nWWW-Authenticate: Bearer" : "")
+                + "\r\nX-Content-Type-Options: nosniff\r\nX-Frame-Options: SAMEORIGIN"
+                + "\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n";
+        ByteBuffer first = StandardCharsets.US_ASCII.encode(head);
+        return request.method().equals("HEAD") ? List.of(first) : List.of(first, ByteBuffer.wrap(reply.body()));
+    }
+
+    private static Reply json(int status, String json) {
+        return new Reply(status, "application/json", (json + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Reply answer(IncomingRequest request) {
         if (request.isTooLarge()) {
-            return Reply.error(
-                    "431 Request Header Fields Too Large", "a request may have " + RequestHead.MOST_BYTES + " bytes");
+            return Reply.error(431, "a request may have " + IncomingRequest.MOST_BYTES + " bytes");
         }
         Optional<String> path = request.path();
         if (path.isEmpty()) {
-            return Reply.error("400 Bad Request", "this is not an HTTP request");
+            return Reply.error(400, "this is not an HTTP request");
         }
         if (!METHODS.contains(request.method())) {
-            return Reply.error("405 Method Not Allowed", "only GET, HEAD and OPTIONS are answered");
+            return Reply.error(405, "only GET, HEAD and OPTIONS are answered");
         }
         Pages present = pages;
         return present == null ? Reply.error(UNAVAILABLE, "starting") : answer(path.get(), present);
@@ -97,11 +139,12 @@ public final class StatusServer {
     private static Reply answer(String path, Pages pages) {
         Page page = pages.status;
         return switch (path) {
-            case "/health" -> Reply.json(page.isHealthy() ? OK : UNAVAILABLE, page.health());
-            case "/ready" -> Reply.json(page.isReady() ? OK : UNAVAILABLE, page.readiness());
-            case "/", "/state" -> Reply.json(OK, page.state());
-            case "/metrics" -> new Reply(OK, MetricsPage.TYPE, pages.metrics.text());
-            default -> Reply.error("404 Not Found", "there are /health, /ready, /state and /metrics");
+            case "/health" -> json(page.isHealthy() ? OK : UNAVAILABLE, page.health());
+            case "/ready" -> json(page.isReady() ? OK : UNAVAILABLE, page.readiness());
+            case "/", "/state" -> json(OK, page.state());
+            case "/metrics" ->
+                new Reply(OK, MetricsPage.TYPE, pages.metrics.text().getBytes(StandardCharsets.UTF_8));
+            default -> Reply.error(404, "there are /health, /ready, /state and /metrics");
         };
     }
 }

@@ -49,6 +49,9 @@ public final class OpenJob {
     private boolean isWarned;
     private @Nullable JobRecord remembered;
     private volatile @Nullable JobRunner runner;
+    private volatile @Nullable Failure failure;
+
+    private record Failure(RunRecord run, Throwable thrown) {}
 
     /**
      * The settings of the job's singleton.
@@ -94,6 +97,18 @@ public final class OpenJob {
 
     public boolean obeysOnlyStored() {
         return settings.obeysOnlyStored;
+    }
+
+    /** May be called on any thread. */
+    void failed(RunRecord run, Throwable thrown) {
+        failure = new Failure(run, thrown);
+    }
+
+    /** The stack trace of the latest run that has failed on this node. It may hold secrets. */
+    public Optional<LastOutput> lastTrace() {
+        return Optional.ofNullable(failure)
+                .map(last -> LastOutput.of(
+                        last.run.node(), last.run.token(), last.run.began().orElse(last.run.tick()), last.thrown));
     }
 
     /** Whether a term of this node runs the job. */

@@ -100,6 +100,7 @@ final class RunThread implements Run {
     /** An error after an interrupt is only its echo, and the interrupt has its own line in the log. */
     private void report(Throwable failure, boolean isEcho) {
         JobSpec spec = job.spec();
+        job.failed(entry, failure);
         if (isEcho) {
             JobLog.endedByInterrupt(job.label(), failure);
         } else if (spec.errorHandler().isEmpty()) {

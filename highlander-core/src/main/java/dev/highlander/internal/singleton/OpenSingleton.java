@@ -5,6 +5,8 @@ import dev.highlander.SingletonListener;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Term;
+import dev.highlander.Transition;
+import dev.highlander.internal.job.LastOutput;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition.Problem;
@@ -57,6 +59,27 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
                 .filter(job -> job.spec().name().equals(name))
                 .findFirst()
                 .map(OpenJob::status);
+    }
+
+    /** The latest step at which the child has failed on this node. It has a cause. */
+    public Optional<Transition> lastFailure() {
+        return runner.reporter().lastFailure();
+    }
+
+    /** The stack trace of the latest failure on this node: of the named job, or else of the child. It may hold secrets. */
+    public Optional<LastOutput> lastTrace(String job) {
+        if (runner.jobs().isEmpty()) {
+            return lastFailure()
+                    .map(last -> LastOutput.of(
+                            last.node(),
+                            last.token().orElse(0),
+                            last.at(),
+                            last.cause().orElseThrow()));
+        }
+        return runner.jobs().stream()
+                .filter(each -> each.spec().name().equals(job))
+                .findFirst()
+                .flatMap(OpenJob::lastTrace);
     }
 
     @Override

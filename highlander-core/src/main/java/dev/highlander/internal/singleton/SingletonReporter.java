@@ -1,5 +1,6 @@
 package dev.highlander.internal.singleton;
 
+import dev.highlander.Reason;
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
@@ -16,9 +17,11 @@ import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ final class SingletonReporter {
     /** With more singletons than this, standbys are not logged: their lines would flood the log, and each line costs a query. */
     private static final int MOST_STANDBYS_TOLD = 100;
 
+    private static final Set<Reason> FAILURES =
+            EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
+
     private final Key key;
     private final String child;
     private final Locks locks;
@@ -45,6 +51,7 @@ final class SingletonReporter {
     private final Agenda events;
     private final Listeners<Transition> listeners = new Listeners<>();
     private final CountDownLatch endReported = new CountDownLatch(1);
+    private volatile @Nullable Transition lastFailure;
 
     /**
      * Counts changes of state, so that a delayed line about an earlier state is dropped. Used on the thread of
@@ -100,7 +107,14 @@ final class SingletonReporter {
                 token,
                 locks.time().instant(),
                 Optional.ofNullable(change.cause()));
+        if (change.cause() != null && FAILURES.contains(change.reason())) {
+            lastFailure = transition;
+        }
         events.execute(() -> tell(transition, wait));
+    }
+
+    Optional<Transition> lastFailure() {
+        return Optional.ofNullable(lastFailure);
     }
 
     /** {@code cause} names the clock step or pause that lost the key or shortened the child's stop; empty if there was none. */

@@ -1,8 +1,10 @@
-package dev.highlander.cli.place;
+package dev.highlander.internal.job;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spi.OutputStore;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -18,6 +20,16 @@ import java.util.Optional;
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares or changes it
 public record LastOutput(String node, long token, Instant began, Instant saved, byte[] bytes) {
+    private static final int LONGEST_TRACE = 65_536;
+
+    /** Returns the start of a stack trace as an output. */
+    public static LastOutput of(String node, long token, Instant began, Throwable thrown) {
+        StringWriter trace = new StringWriter();
+        thrown.printStackTrace(new PrintWriter(trace));
+        String text = trace.getBuffer().substring(0, Math.min(trace.getBuffer().length(), LONGEST_TRACE));
+        return new LastOutput(node, token, began, began, text.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Returns the stored form: a line that describes the output, and then its bytes. */
     public byte[] encoded() {
         byte[] head = (token + " " + began + " " + saved + " " + node + "\n").getBytes(StandardCharsets.UTF_8);

@@ -1,0 +1,87 @@
+package dev.highlander.cli;
+
+import dev.highlander.cli.agent.OutputFiles;
+import dev.highlander.cli.agent.OutputFolder;
+import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.page.PageOptions;
+import dev.highlander.cli.page.PlaceSource;
+import dev.highlander.cli.place.Place;
+import dev.highlander.cli.run.HttpOptions;
+import dev.highlander.cli.run.Signals;
+import dev.highlander.cli.run.StatusServer;
+import dev.highlander.page.internal.Page;
+import dev.highlander.page.internal.Page.Reply;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "page",
+        customSynopsis = "highlander page [--locks URL] [--http [HOST:]PORT] [OPTIONS]%n",
+        header = "Serves a page that shows what runs where, and whether jobs have run.",
+        description = {
+            "The page shows what needs a person, all keys, jobs and nodes, and a timeline. This command claims no key, and runs"
+                    + " until it is interrupted. An agent serves the same page at its --http.",
+            "",
+            "Everybody who reaches the port can look. Output needs --token-file, and the buttons also need --control.%n",
+        },
+        exitCodeList = {
+            "0:a signal has stopped the page",
+            "64:the command line, a variable or the configuration file is wrong",
+            "69:the lock service can't be asked at the start",
+            "70:a bug in highlander",
+            "71:the port is not available",
+        },
+        footer = {
+            "  highlander page --locks postgres://user@db.example/app",
+            "  highlander page --http 9000 --control --token-file ~/.highlander-token",
+        })
+final class PageCommand extends PlaceCommand {
+    private static final int PORT = 8642;
+
+    @Option(
+            names = "--http",
+            paramLabel = "[HOST:]PORT",
+            order = 50,
+            converter = HttpOptions.OfAddress.class,
+            description = "Serve the page at this address. Without HOST, only this machine can connect. Default: "
+                    + PORT + ".")
+    private @Nullable InetSocketAddress address;
+
+    @Mixin
+    private final OutputFiles outputs = new OutputFiles();
+
+    @Mixin
+    private final PageOptions options = new PageOptions();
+
+    @Override
+    public Integer call() {
+        Place place = place();
+        PageOptions.Access access = options.access();
+        StatusServer server = HttpOptions.open(
+                address == null ? new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT) : address);
+        OutputFolder folder = new OutputFolder(outputs.directory(environment), where.namespace());
+        PlaceSource source = new PlaceSource(place, folder, Optional.empty());
+        try (Page page = access.page(source, where.namespace(), ChronoUnit.FOREVER.getDuration())) {
+            page.firstError().ifPresent(error -> {
+                throw new FailedException(ExitStatus.UNAVAILABLE, error);
+            });
+            StatusServer.Routes routes = access.routes(page, server);
+            server.add(request -> routes.answer(request)
+                    .or(() -> Optional.of(CompletableFuture.completedFuture(Reply.error(404, "The page is at /.")))));
+            CompletableFuture<Integer> ends = new CompletableFuture<>();
+            Signals.handle("TERM", signal -> ends.complete(ExitStatus.OK));
+            Signals.handle("INT", signal -> ends.complete(ExitStatus.OK));
+            out.println("The page is at " + server.address() + "/");
+            out.flush();
+            return ends.join();
+        }
+    }
+}

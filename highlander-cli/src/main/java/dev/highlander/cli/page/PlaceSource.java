@@ -1,0 +1,52 @@
+package dev.highlander.cli.page;
+
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.place.Place;
+import dev.highlander.internal.job.LastOutput;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Node;
+import dev.highlander.page.internal.Source;
+import dev.highlander.spi.OutputStore;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Reads the lock service as {@code highlander status} does. It never uses the connection that holds an agent's keys.
+ *
+ * @param folder has the output of this machine's jobs
+ */
+public record PlaceSource(Place place, OutputStore folder, Optional<Locks> own) implements Source {
+    @Override
+    public KeyDirectory directory() {
+        return ask(place::directory);
+    }
+
+    @Override
+    public Reading read() {
+        return ask(place::reading);
+    }
+
+    @Override
+    public Receipt request(Request request) {
+        return ask(
+                () -> place.copy().request(request, "the page on " + Node.here().lastingName(), false));
+    }
+
+    @Override
+    public Optional<LastOutput> output(Key key, String job) {
+        return ask(() -> place.copy().output(key)).or(() -> LastOutput.read(folder, key));
+    }
+
+    private static <T> T ask(Supplier<T> question) {
+        try {
+            return question.get();
+        } catch (FailedException e) {
+            throw new LocksUnavailableException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

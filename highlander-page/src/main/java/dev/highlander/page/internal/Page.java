@@ -1,0 +1,173 @@
+package dev.highlander.page.internal;
+
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.page.internal.Picture.Permit;
+import dev.highlander.page.internal.Picture.Site;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the requests of the page. The web server checks a viewer's token and site before it calls these methods. They may be called
+ * from any thread.
+ */
+public final class Page implements AutoCloseable {
+    /** A node's page reads for this long after its last viewer. So it costs nothing on most days. */
+    public static final Duration LINGER_OF_NODE = Duration.ofHours(1);
+
+    /** A first reading takes longer only if the lock service or a node hangs. */
+    private static final long PATIENCE_SECONDS = 8;
+
+    private final Source source;
+    private final Site site;
+    private final Watch watch;
+
+    /** The status and the body of an answer. Viewers share the body, so nobody may change it. */
+    @SuppressWarnings("ArrayRecordComponent") // nobody compares it
+    public record Reply(int status, String type, byte[] body) {
+        private static final String JSON = "application/json";
+
+        public static Reply error(int status, String sentence) {
+            return json(status, new Refusal(sentence));
+        }
+
+        private static Reply json(int status, Record body) {
+            return new Reply(status, JSON, Json.bytes(body));
+        }
+    }
+
+    record Refusal(String error) {}
+
+    record Output(String node, long token, Instant began, Instant saved, String text) {}
+
+    /** Reads nothing yet. After a viewer has come, the page reads the lock service until it has had none for {@code linger}. */
+    public Page(Source source, Site site, Duration linger) {
+        this(source, site, new Watch.Pace(Duration.ofSeconds(1), Duration.ofSeconds(15), linger));
+    }
+
+    Page(Source source, Site site, Watch.Pace pace) {
+        this.source = source;
+        this.site = site;
+        this.watch = new Watch(source, site, pace);
+    }
+
+    public Site site() {
+        return site;
+    }
+
+    /** Returns the page itself, which contains no data. The page sends {@code headers} with its requests. */
+    public static Reply document(Map<String, String> headers) {
+        return new Reply(200, "text/html;charset=utf-8", Document.bytes(headers));
+    }
+
+    /** Waits for the first reading, and returns the reason if it has failed. */
+    public Optional<String> firstError() {
+        return watch.latest().join().picture().error();
+    }
+
+    /** Answers with all keys, or with one key and all its history. Never blocks. */
+    public CompletableFuture<Reply> state(Optional<String> key) {
+        return watch.latest()
+                .thenApply(shot -> key.map(
+                                name -> Reply.json(200, shot.picture().only(name)))
+                        .orElseGet(() -> new Reply(200, Reply.JSON, shot.overview())))
+                .completeOnTimeout(
+                        Reply.error(503, "The lock service has not answered yet. Check whether it runs."),
+                        PATIENCE_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    /** Answers with the last output of a key. Blocks. */
+    public Reply output(@Nullable String key, @Nullable String job) {
+        if (site.output() == Permit.OFF) {
+            return Reply.error(403, "Output is switched off. " + site.outputHint());
+        }
+        return answer(() -> {
+            String name = required("name", key);
+            return source.output(Key.parse(name), job == null ? name : job)
+                    .map(last -> Reply.json(
+                            200,
+                            new Output(
+                                    last.node(),
+                                    last.token(),
+                                    last.began(),
+                                    last.saved(),
+                                    new String(last.bytes(), StandardCharsets.UTF_8))))
+                    .orElseGet(
+                            () -> Reply.error(
+                                    404,
+                                    "No output of " + name
+                                            + " is available here. Open the page of the node that ran it, or read that node's log."));
+        });
+    }
+
+    /** Sends a request to the nodes, and answers with its receipt. Blocks until the request has had its effect, or has failed. */
+    public Reply request(@Nullable String action, @Nullable String name, @Nullable String to, @Nullable String job) {
+        if (site.control() == Permit.OFF) {
+            return Reply.error(403, "This page is read-only. " + site.controlHint());
+        }
+        return answer(() -> {
+            Receipt receipt = source.request(requestOf(required("action", action), required("name", name), to, job));
+            watch.hurry();
+            return Reply.json(receipt.succeeded() ? 200 : 409, receipt);
+        });
+    }
+
+    private static Request requestOf(String action, String name, @Nullable String to, @Nullable String job) {
+        // A pause of one job would stop all jobs of its key, and a job can't be started on a chosen node.
+        if ((job != null && !action.equals("start")) || (to != null && !action.equals("move"))) {
+            throw new IllegalArgumentException(
+                    "Only the action start takes a job, and only move takes to. Leave it out.");
+        }
+        return switch (action) {
+            case "start" -> job == null ? Request.runNow(Key.parse(name)) : Request.runNow(Key.parse(name), job);
+            case "pause" -> Request.pause(Key.parse(name));
+            case "resume" -> Request.resume(Key.parse(name));
+            case "step-down" -> Request.stepDown(Key.parse(name));
+            case "move" -> Request.move(Key.parse(name), required("to", to));
+            case "drain" -> Request.drain(name);
+            case "undrain" -> Request.undrain(name);
+            default ->
+                throw new IllegalArgumentException("There is no action " + action
+                        + ". Give start, pause, resume, step-down, move, drain or undrain.");
+        };
+    }
+
+    private static String required(String field, @Nullable String value) {
+        if (value == null || value.isBlank()) {
+            throw new IllegalArgumentException("The request has no " + field + ". Give one.");
+        }
+        return value;
+    }
+
+    private interface Question {
+        Reply ask() throws InterruptedException;
+    }
+
+    private static Reply answer(Question question) {
+        try {
+            return question.ask();
+        } catch (IllegalArgumentException e) {
+            return Reply.error(400, String.valueOf(e.getMessage()));
+        } catch (LocksUnavailableException | UnsupportedOperationException e) {
+            return Reply.error(503, String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Reply.error(
+                    503, "The server stopped before it had the answer. Look at the state before you ask again.");
+        }
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+    }
+}

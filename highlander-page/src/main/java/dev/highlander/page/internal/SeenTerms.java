@@ -1,0 +1,155 @@
+package dev.highlander.page.internal;
+
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.page.internal.Picture.Precision;
+import dev.highlander.page.internal.Picture.TermView;
+import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** The terms of one key that the readings have shown, the latest first. This class has no threads, no I/O and no clock. */
+final class SeenTerms {
+    private static final int MOST = 20;
+
+    private final Deque<Seen> terms = new ArrayDeque<>();
+
+    private static final class Seen {
+        final String node;
+        final OptionalLong token;
+        final Instant began;
+        /** Empty if the holder was silent in all readings. */
+        Optional<Instant> lastAlive = Optional.empty();
+
+        Optional<Instant> missedAt = Optional.empty();
+
+        Seen(String node, OptionalLong token, Instant began) {
+            this.node = node;
+            this.token = token;
+            this.began = began;
+        }
+
+        /** A silent holder may be listed without its token. */
+        boolean isOf(Holder holder) {
+            return node.equals(holder.node()) && (holder.token().isEmpty() || token.equals(holder.token()));
+        }
+
+        TermView view() {
+            Optional<Precision> precision =
+                    missedAt.map(at -> lastAlive.isPresent() ? Precision.LAST_SEEN : Precision.AT_LATEST);
+            return new TermView(
+                    node, token, began, missedAt.map(lastAlive::orElse), precision, missedAt, false, Optional.empty());
+        }
+    }
+
+    /**
+     * Takes the key's entries of one reading.
+     *
+     * @param recorded the key's latest term in the lock service's history
+     */
+    void add(List<Entry> entries, Optional<Recorded> recorded, Instant now) {
+        // A holder that died before the first reading has left an open term behind.
+        recorded.filter(term -> term.ended().isEmpty() && find(term.token()).isEmpty())
+                .ifPresent(term -> terms.addFirst(new Seen(term.node(), OptionalLong.of(term.token()), term.began())));
+        Set<Seen> present = new HashSet<>();
+        for (Entry entry : entries) {
+            entry.holder().flatMap(holder -> termOf(holder, entry.state(), now)).ifPresent(term -> {
+                present.add(term);
+                term.missedAt = Optional.empty();
+                term.lastAlive = entry.state() == KeyDirectory.State.SILENT
+                        ? term.lastAlive
+                        : Optional.of(Collections.max(List.of(now, term.began)));
+            });
+        }
+        terms.stream()
+                .filter(term -> term.missedAt.isEmpty() && !present.contains(term))
+                .forEach(term -> term.missedAt = Optional.of(now));
+        while (terms.size() > MOST) {
+            terms.removeLast();
+        }
+    }
+
+    private Optional<Seen> termOf(Holder holder, KeyDirectory.State state, Instant now) {
+        if (state == KeyDirectory.State.HELD && holder.token().isEmpty()) { // its child has not started
+            return Optional.empty();
+        }
+        Optional<Seen> known = terms.stream()
+                .filter(term -> term.isOf(holder)
+                        && (term.missedAt.isEmpty() || holder.token().isPresent()))
+                .findFirst();
+        if (known.isPresent()
+                || (state == KeyDirectory.State.SILENT && holder.since().isEmpty())) {
+            return known;
+        }
+        terms.addFirst(new Seen(holder.node(), holder.token(), holder.since().orElse(now)));
+        return Optional.of(terms.getFirst());
+    }
+
+    private Optional<Seen> find(long token) {
+        return terms.stream()
+                .filter(term -> term.token.equals(OptionalLong.of(token)))
+                .findFirst();
+    }
+
+    /** Merges these terms with the recorded ones. The record knows orderly ends best, and the readings all others. */
+    List<TermView> with(List<Recorded> recorded) {
+        List<TermView> all = new ArrayList<>();
+        Set<Seen> left = new HashSet<>(terms);
+        for (Recorded term : recorded) {
+            Optional<Seen> seen = find(term.token());
+            seen.ifPresent(left::remove);
+            all.add(merged(term, seen));
+        }
+        terms.stream().filter(left::contains).map(Seen::view).forEach(all::add);
+        all.sort(Comparator.comparing(TermView::began).reversed());
+        for (int i = 1; i < all.size(); i++) {
+            all.set(i, endedBy(all.get(i), all.get(i - 1).began()));
+        }
+        return all;
+    }
+
+    private static TermView merged(Recorded term, Optional<Seen> seen) {
+        Optional<Instant> ended = term.ended();
+        Optional<Precision> precision = Optional.of(term.lost() ? Precision.AT_LATEST : Precision.EXACT);
+        Optional<TermView> view = seen.map(Seen::view);
+        if (ended.isEmpty()
+                || (term.lost() && view.flatMap(TermView::precision).equals(Optional.of(Precision.LAST_SEEN)))) {
+            ended = view.flatMap(TermView::ended);
+            precision = view.flatMap(TermView::precision);
+        }
+        return new TermView(
+                term.node(),
+                OptionalLong.of(term.token()),
+                term.began(),
+                ended,
+                precision,
+                view.flatMap(TermView::missed),
+                term.lost(),
+                term.reason());
+    }
+
+    /** A reading takes a while, and has another clock than the nodes. That must not look like two copies. */
+    private static TermView endedBy(TermView term, Instant next) {
+        return term.ended().filter(next::isBefore).isEmpty()
+                ? term
+                : new TermView(
+                        term.node(),
+                        term.token(),
+                        term.began(),
+                        Optional.of(next),
+                        term.precision(),
+                        term.missed(),
+                        term.lost(),
+                        term.reason());
+    }
+}

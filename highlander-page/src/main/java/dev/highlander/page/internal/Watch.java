@@ -1,0 +1,168 @@
+package dev.highlander.page.internal;
+
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.page.internal.Picture.Site;
+import dev.highlander.page.internal.Source.Reading;
+import dev.highlander.spi.TermHistory;
+import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the lock service on one thread, for all viewers. It reads often while somebody looks, seldom for a while after that, and
+ * then ends until the next viewer comes.
+ */
+final class Watch implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger("dev.highlander");
+
+    /** More terms and runs than this would make the overview slow to send and to draw. */
+    private static final int MOST_ENTRIES = 3000;
+
+    private final Source source;
+    private final Site site;
+    private final Pace pace;
+
+    // Guarded by this.
+    private CompletableFuture<Shot> latest = new CompletableFuture<>();
+    private @Nullable Thread thread;
+    private long askedAt;
+    private boolean isHurried;
+    private boolean isClosed;
+
+    /** A picture, and the JSON of its overview. All viewers share these bytes. */
+    @SuppressWarnings("ArrayRecordComponent") // nobody compares or changes it
+    record Shot(Picture picture, byte[] overview) {}
+
+    /**
+     * The pauses between readings.
+     *
+     * @param watched the pause while a viewer has asked within the time {@code unwatched}
+     * @param linger how long the readings go on without a viewer
+     */
+    record Pace(Duration watched, Duration unwatched, Duration linger) {}
+
+    Watch(Source source, Site site, Pace pace) {
+        this.source = source;
+        this.site = site;
+        this.pace = pace;
+    }
+
+    /** Returns the latest shot. It is incomplete only until the first reading has ended. Never blocks. */
+    synchronized CompletableFuture<Shot> latest() {
+        askedAt = System.nanoTime();
+        if (thread == null && !isClosed) {
+            thread = Daemons.thread("highlander-page", this::run);
+            thread.start();
+        }
+        notifyAll();
+        return latest;
+    }
+
+    /** Reads again at once, because a request has changed something. */
+    synchronized void hurry() {
+        isHurried = true;
+        notifyAll();
+    }
+
+    private void run() {
+        Memory memory = new Memory(site, Instant.now());
+        String known = "";
+        try {
+            do {
+                Picture picture = read(memory, known);
+                known = picture.error().orElse("");
+                publish(new Shot(picture, Json.bytes(picture.limitedTo(MOST_ENTRIES))));
+            } while (awaitNext());
+        } catch (InterruptedException e) {
+            // The watch is closed.
+        } finally {
+            end();
+        }
+    }
+
+    private Picture read(Memory memory, String knownError) throws InterruptedException {
+        try {
+            List<String> gaps = new ArrayList<>();
+            KeyDirectory directory = source.directory();
+            Optional<List<Recorded>> terms = Optional.empty();
+            try {
+                terms = directory instanceof TermHistory history ? history.terms(MOST_ENTRIES) : terms;
+            } catch (LocksUnavailableException e) {
+                gaps.add("The earlier terms can't be read. " + e.getMessage());
+            }
+            Instant at = Instant.now();
+            Reading reading = source.read();
+            List<String> connected = directory.roster().connected().orElse(List.of());
+            return memory.add(new Memory.Facts(reading, terms, connected, gaps, directory::isListedAs), own(), at);
+        } catch (LocksUnavailableException | UnsupportedOperationException e) {
+            return memory.failed(String.valueOf(e.getMessage()), own());
+        } catch (RuntimeException e) {
+            String error = "Reading failed with " + e.getClass().getName() + ". The log has the details.";
+            if (!error.equals(knownError) && !isClosed()) {
+                LOG.log(System.Logger.Level.ERROR, "The page can't read the lock service.", e);
+            }
+            return memory.failed(error, own());
+        }
+    }
+
+    private Optional<Memory.Own> own() {
+        return source.own().map(locks -> new Memory.Own(locks.node().name(), locks.condition()));
+    }
+
+    private void publish(Shot shot) {
+        CompletableFuture<Shot> awaited;
+        synchronized (this) {
+            awaited = latest;
+            latest = CompletableFuture.completedFuture(shot);
+        }
+        awaited.complete(shot);
+    }
+
+    /** Returns false if no further reading is wanted. */
+    private synchronized boolean awaitNext() throws InterruptedException {
+        long began = System.nanoTime();
+        while (!isClosed) {
+            Duration alone = Duration.ofNanos(System.nanoTime() - askedAt);
+            if (alone.compareTo(pace.linger) > 0) {
+                end();
+                break;
+            }
+            Duration pause = alone.compareTo(pace.unwatched) < 0 ? pace.watched : pace.unwatched;
+            long left = pause.toNanos() - (System.nanoTime() - began);
+            if (left <= 0 || isHurried) {
+                isHurried = false;
+                return true;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+        return false;
+    }
+
+    /** Forgets the picture, so that the next viewer does not get one that is hours old. */
+    private synchronized void end() {
+        if (Thread.currentThread().equals(thread)) {
+            thread = null;
+            latest = new CompletableFuture<>();
+        }
+    }
+
+    private synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+// Builds and updates elements. Texts become text nodes only, so nothing from a server is ever parsed as markup.
+
+const ESCAPE_SEQUENCES = /\x1b\][^\x07\x1b\n]*(\x07|\x1b\\)|(\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|\x1b[ -/]*[0-~]/g;
+// Control characters, and the marks that would reverse the text after them.
+const HIDDEN = /[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
+
+function visible(text) {
+  return String(text).replace(HIDDEN, mark => '\\u' + mark.charCodeAt(0).toString(16).padStart(4, '0'));
+}
+
+// Drops colors and cursor movements. Of a line that was redrawn, such as a progress bar, the last version stays.
+function terminalText(text) {
+  return text.replace(ESCAPE_SEQUENCES, '').split('\n').map(line => line.split('\r').findLast(part => part) ?? '').join('\n');
+}
+
+// The policy forbids the attribute "style", but not the property.
+function setAttribute(element, name, value) {
+  if (name === 'style') element.style.cssText = value;
+  else element.setAttribute(name, value);
+}
+
+// h('p.note', {title: 'x'}, 'text', child). An attribute or a child that is false, null or undefined is left out.
+// The attribute "do" is the handler of a click.
+function h(selector, ...children) {
+  const [tag, ...classes] = selector.split('.');
+  const element = document.createElement(tag);
+  if (classes.length) element.className = classes.join(' ');
+  const { do: handler, ...attributes } = children[0]?.constructor === Object ? children.shift() : {};
+  element.onclick = handler ?? null;
+  for (const [name, value] of Object.entries(attributes)) {
+    if (value != null && value !== false) setAttribute(element, name, value === true ? '' : visible(value));
+  }
+  for (const child of children.flat(Infinity)) {
+    if (child != null && child !== false) element.append(child instanceof Node ? child : visible(child));
+  }
+  return element;
+}
+
+// Changes the children of "parent" in place, so that the focus, a selection and a screen reader keep their places.
+// An element with "data-id" is reused only for the same id.
+function show(parent, ...children) {
+  morphChildren(parent, h('div', children));
+}
+
+function morphChildren(parent, model) {
+  const idOf = node => node.nodeName + ' ' + (node.dataset?.id ?? '');
+  const unused = new Map();
+  for (const node of parent.childNodes) unused.set(idOf(node), [...(unused.get(idOf(node)) ?? []), node]);
+  const wanted = [...model.childNodes].map(node => morph(unused.get(idOf(node))?.shift(), node));
+  for (const nodes of unused.values()) nodes.forEach(node => node.remove());
+  wanted.forEach((node, at) => parent.childNodes[at] === node || parent.insertBefore(node, parent.childNodes[at] ?? null));
+}
+
+function morph(node, model) {
+  if (!node) return model;
+  if (node.nodeType === Node.TEXT_NODE) {
+    if (node.data !== model.data) node.data = model.data;
+    return node;
+  }
+  for (const name of node.getAttributeNames()) if (!model.hasAttribute(name)) node.removeAttribute(name);
+  for (const { name, value } of model.attributes) if (node.getAttribute(name) !== value) setAttribute(node, name, value);
+  node.onclick = model.onclick;
+  morphChildren(node, model);
+  return node;
+}
+
+const byId = id => document.getElementById(id);
+
+// The roles keep a table readable for screen readers when a phone shows its rows as cards.
+function table(kind, label, columns, rows) {
+  return h('table.' + kind, { role: 'table', 'aria-label': label },
+    h('thead', h('tr', { role: 'row' }, columns.map(name => h('th', { role: 'columnheader', scope: 'col' }, name)))),
+    h('tbody', rows.map(({ id, cells }) => h('tr', { role: 'row', 'data-id': id },
+      cells.map((cell, at) => h('td', { role: 'cell', 'data-label': columns[at] }, cell))))));
+}

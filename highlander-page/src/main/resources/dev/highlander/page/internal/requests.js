@@ -1,0 +1,99 @@
+// The buttons: each asks for a confirmation, sends its request, and shows the answer.
+
+// Each has a label, and says what will happen.
+const ACTIONS = {
+  start: ['Run now', 'The holder runs the job once. The run overlaps no other run, and replaces no tick.'],
+  pause: ['Pause', 'Everything under this key stops on all nodes, until somebody resumes it.'],
+  resume: ['Resume', 'The nodes claim the key again.'],
+  move: ['Move', 'The holder stops its copy, and the chosen node starts one.'],
+  drain: ['Drain', 'The node hands all its keys over, and takes none until somebody undrains it.'],
+  undrain: ['Undrain', 'The node claims its keys again. Running copies stay where they are.'],
+};
+
+// Another site could hide the page under its own buttons.
+const isFramedByOtherSite = attempt(() => top.location.origin) !== location.origin;
+const mayControl = () => state.picture.site.control !== 'off' && !isFramedByOtherSite;
+
+// "request" is {action, name, job}; "targets" are the nodes that a key can move to.
+function actionButton(request, targets) {
+  const subject = request.job && request.job !== request.name ? `${request.name}/${request.job}` : request.name;
+  const [label] = ACTIONS[request.action];
+  return mayControl() && h('button', {
+    type: 'button',
+    'data-id': label,
+    'aria-label': `${label}: ${subject}`,
+    do: () => confirmRequest(request, subject, targets),
+  }, label);
+}
+
+function confirmRequest(request, subject, targets, error) {
+  const [label, effect] = ACTIONS[request.action];
+  ask({
+    title: [label, ': ', h('bdi', subject)],
+    fields: [h('p', effect), targets && h('label', 'To the node',
+      h('select', { name: 'to' }, targets.map(node => h('option', { selected: node === request.to }, node))))],
+    needsToken: state.picture.site.control === 'token' && !token.value,
+    error,
+    label,
+    then: form => send({ ...request, to: targets?.[form.to.selectedIndex] }, subject, targets),
+  });
+}
+
+function askForToken(then, error) {
+  ask({ title: 'Enter the token', fields: [], needsToken: true, error, label: 'Show output', then });
+}
+
+function ask({ title, fields, needsToken, error, label, then }) {
+  const dialog = byId('dialog');
+  const form = h('form',
+    h('h2', { id: 'question' }, title),
+    fields,
+    error && h('p.error', { role: 'alert' }, error),
+    needsToken && h('label', 'Token', h('input', { name: 'token', type: 'password', required: true, pattern: '[ -~]+', autocomplete: 'off' }),
+      below('It is in the file of --token-file. This tab remembers it.')),
+    h('div.buttons', h('button', { type: 'button', do: () => dialog.close() }, 'Cancel'), h('button.primary', { type: 'submit' }, label)));
+  form.onsubmit = event => {
+    event.preventDefault();
+    if (needsToken) token.set(form.token.value.trim());
+    dialog.close();
+    then(form);
+  };
+  dialog.replaceChildren(form);
+  dialog.showModal();
+}
+
+const RECEIPTS = { done: ['Done', 'good'], late: ['Not confirmed', 'warn'], not_done: ['Not done', 'bad'], unknown_name: ['Not done', 'bad'] };
+let answers = [];
+let sent = 0;
+
+async function send(request, subject, targets) {
+  const answer = { id: ++sent, title: `${ACTIONS[request.action][0]}: ${subject}`, verdict: ['Sent', 'busy'], lines: ['Waiting for the nodes.'] };
+  answers = [...answers.filter(each => each.verdict !== RECEIPTS.done), answer];
+  showAnswers();
+  const { status, body } = await call('request', { body: request, withToken: true, patience: 3 * MINUTE });
+  if (status === 401 && !body.isForeign) {
+    token.set(null);
+    dismiss(answer);
+    confirmRequest(request, subject, targets, body.error);
+  } else if (body.outcome) {
+    Object.assign(answer, { verdict: RECEIPTS[body.outcome], lines: [body.message, ...body.warnings] });
+  } else if (status >= 400 && status < 500) {
+    Object.assign(answer, { verdict: RECEIPTS.not_done, lines: [body.error] });
+  } else {
+    Object.assign(answer, { verdict: RECEIPTS.late, lines: [body.error, 'The request may have had its effect. Look before you ask again.'] });
+  }
+  showAnswers();
+  poll();
+}
+
+function dismiss(answer) {
+  answers = answers.filter(each => each !== answer);
+  showAnswers();
+}
+
+function showAnswers() {
+  show(byId('answers'), answers.map(answer => h('div.answer', { 'data-id': answer.id },
+    h('div.line', badge(answer.verdict), h('strong', h('bdi', answer.title)),
+      answer.verdict[1] !== 'busy' && h('button', { type: 'button', do: () => dismiss(answer) }, 'Close')),
+    answer.lines.map(line => h('p', line)))));
+}

@@ -1,0 +1,140 @@
+// Draws terms and runs over time, with the gaps between the terms.
+
+// Each has a label, a length, and the distance between the marks of its axis.
+const SPANS = [['2 min', 2 * MINUTE, 30 * SECOND], ['10 min', 10 * MINUTE, 2 * MINUTE], ['1 h', HOUR, 10 * MINUTE], ['24 h', DAY, 4 * HOUR], ['7 days', 7 * DAY, DAY]];
+const MOST_DRAWN = 12;
+const NOT_SEEN = 'The page has not seen this time.';
+
+function timeline(keys, isOneKey) {
+  const drawn = keys.slice(0, MOST_DRAWN);
+  const [, length, step] = state.span ?? fittingSpan(drawn);
+  const scale = { from: now() - length, length };
+  const byNode = isOneKey || state.byNode;
+  const groups = byNode ? lanesByNode(drawn, scale, isOneKey) : [{ lanes: drawn.map(key => laneOfKey(key, scale)) }];
+  return h('section.card', { 'data-id': 'timeline', 'aria-labelledby': 'timeline' },
+    h('div.heading', h('h2', { id: 'timeline' }, 'Timeline'),
+      !isOneKey && choice('Rows', [['By key', false], ['By node', true]], state.byNode, value => { state.byNode = value; }),
+      choice('Time shown', SPANS.map(span => [span[0], span]), SPANS.find(span => span[1] === length), span => { state.span = span; })),
+    h('div.chart', { role: 'img', 'aria-label': 'A chart of terms and runs. The tables of each key have the same facts.' },
+      groups.map(({ title, lanes }) => [
+        title && h('div.group', title),
+        lanes.map(({ label, marks }) => h('div.lane', h('div.label', label), h('div.track', unknownPast(scale), marks))),
+      ]),
+      h('div.lane', h('div.label'), axis(scale, step))),
+    h('p.legend',
+      [...new Set(drawn.flatMap(key => key.terms.filter(term => endTime(term) > scale.from).map(term => term.node)))].sort().slice(0, 8)
+        .map(node => h('span', h('i.term.' + colorOf(node)), 'term on ', h('bdi', node))),
+      h('span', h('i.gap'), 'no copy'), h('span', h('i.unknown'), 'not seen'),
+      ['good', 'bad', 'warn'].map((tone, at) => h('span', h('i.run.' + tone), ['run succeeded', 'failed', 'cut short or missed'][at])),
+      keys.length > drawn.length && h('span', `${drawn.length} of ${count(keys.length, 'key')} are drawn. Use the filter to choose others.`)),
+    limitsOfHistory(),
+    !isOneKey && moves(keys));
+}
+
+function choice(label, options, chosen, choose) {
+  return h('div.choice', { role: 'group', 'aria-label': label }, options.map(([text, value]) =>
+    h('button', { type: 'button', 'aria-pressed': String(value === chosen), do: () => { choose(value); render(); } }, text)));
+}
+
+// The shortest span that shows each job's last run and each key's present term, but at most a day.
+function fittingSpan(keys) {
+  const times = keys.flatMap(key => [key.terms[0]?.began, ...key.jobs.map(job => job.runs[0] && timeOfRun(job.runs[0]))]);
+  const age = now() - Math.min(now(), ...times.filter(Boolean).map(Date.parse));
+  return SPANS.find(([, length]) => age < 0.95 * length || length === DAY);
+}
+
+function laneOfKey(key, scale) {
+  return { label: h('bdi', key.key), marks: [gaps(key, scale), terms(key, scale), runs(key, scale)].flat() };
+}
+
+function lanesByNode(keys, scale, isOneKey) {
+  const nodes = new Set(keys.flatMap(key => [...key.terms, ...key.jobs.flatMap(job => job.runs)].map(each => each.node)));
+  const group = (title, marksOf) => {
+    const lanes = keys.map(key => ({ label: isOneKey ? title : h('bdi', key.key), marks: marksOf(key) }));
+    return { title: !isOneKey && title, lanes: lanes.filter(lane => lane.marks.length) };
+  };
+  return [
+    ...[...nodes].sort().map(node => group(nodeName(node), key => [terms(key, scale, node), runs(key, scale, node)].flat())),
+    group('No node', key => gaps(key, scale)),
+  ].filter(({ lanes }) => lanes.length);
+}
+
+// Returns a list with the mark, which is empty if the mark is outside of the scale.
+function mark(selector, from, to, scale, attributes, text) {
+  const percent = time => Math.min(100, Math.max(0, (100 * (time - scale.from)) / scale.length));
+  const style = `left:${percent(from).toFixed(2)}%;width:${(percent(to) - percent(from)).toFixed(2)}%`;
+  return to < scale.from ? [] : [h(selector, { ...attributes, style }, text)];
+}
+
+// Nothing is drawn for the time since the page stopped being live.
+const knownUntil = () => (alarm() ? Date.parse(state.picture.at) : now());
+const endTime = each => (each.ended ? Date.parse(each.ended) : knownUntil());
+
+function terms(key, scale, node) {
+  return key.terms.filter(term => !node || term.node === node).flatMap(term => mark(
+    `div.term.${colorOf(term.node)}${term.lost ? '.lost' : ''}`, Date.parse(term.began), endTime(term), scale,
+    { title: `${key.key} on ${term.node} from ${clock(term.began)}. ${endOf(term)}` }, !node && !key.jobs.length && h('bdi', term.node)));
+}
+
+function gaps(key, scale) {
+  return key.terms.flatMap((term, at) => {
+    const next = key.terms[at - 1];
+    const title = `No copy of ${key.key}` + (next ? ` for ${gapBetween(term, next)}` : '');
+    if (!term.ended || term.precision === 'at_latest') return [];
+    const until = next ? Date.parse(next.began) : knownUntil();
+    const knownFrom = term.precision === 'exact' ? endTime(term) : Math.min(until, Date.parse(term.missed));
+    return [
+      ...(knownFrom > endTime(term) ? mark('div.unknown', endTime(term), knownFrom, scale, { title: NOT_SEEN }) : []),
+      ...(knownFrom < until ? mark('div.gap', knownFrom, until, scale, { title }) : []),
+    ];
+  });
+}
+
+function runs(key, scale, node) {
+  return key.jobs.flatMap(job => job.runs.filter(run => !node || run.node === node).flatMap(run => {
+    const [outcome, tone] = OUTCOMES[run.outcome];
+    const from = Date.parse(run.began ?? run.tick);
+    const to = run.began && (run.ended || run.outcome !== 'lost') ? endTime(run) : from;
+    const title = `${job.name} at ${clock(from)} on ${run.node}: ${outcome}`;
+    return mark('div.run.' + tone, from, to, scale, { title, do: () => { location.hash = linkTo(key.key, job, run); } });
+  }));
+}
+
+function unknownPast(scale) {
+  const { storesTerms, seenSince } = state.picture.history;
+  return !storesTerms && mark('div.unknown', scale.from, Date.parse(seenSince), scale, { title: NOT_SEEN });
+}
+
+function axis(scale, step) {
+  const offset = new Date(scale.from).getTimezoneOffset() * MINUTE;
+  const marks = [];
+  for (let at = Math.ceil((scale.from - offset) / step) * step + offset; at < scale.from + 0.96 * scale.length; at += step) {
+    const date = new Date(at);
+    marks.push(mark('span', at, at, scale, {}, step < DAY ? timeOf(date).slice(0, step < MINUTE ? 8 : 5) : dayOf(date).slice(5)));
+  }
+  return h('div.axis', marks);
+}
+
+function limitsOfHistory() {
+  const { storesTerms, storesRuns, seenSince, shortened } = state.picture.history;
+  const sentences = [
+    !storesTerms && `No history of terms is stored here; only Postgres with a ledger has one. The page shows the terms that it has seen since ${clock(seenSince)}, and may miss short ones.`,
+    !storesRuns && state.picture.keys.some(key => key.jobs.length) && 'Runs are not stored: only the running nodes remember them.',
+    shortened && 'Older terms and runs are left out here. Open a key to see more.',
+  ].filter(Boolean);
+  return sentences.length > 0 && h('p.remark', sentences.join(' '));
+}
+
+// Answers why a key has moved.
+function moves(keys) {
+  const latest = keys
+    .flatMap(key => key.terms.slice(1).map((term, at) => ({ key: key.key, term, next: key.terms[at] })))
+    .filter(({ term, next }) => term.lost || term.node !== next.node)
+    .sort((one, other) => Date.parse(other.next.began) - Date.parse(one.next.began))
+    .slice(0, 8);
+  return latest.length > 0 && [h('h3', 'Latest moves'), table('list', 'Latest moves', ['Time', 'Key', 'From', 'To', 'Without a copy', 'Earlier term'],
+    latest.map(({ key, term, next }) => ({
+      id: key + next.began,
+      cells: [clock(next.began), keyLink(key), nodeName(term.node), nodeName(next.node), gapBetween(term, next), endOf(term)],
+    })))];
+}

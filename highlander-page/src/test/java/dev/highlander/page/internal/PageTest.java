@@ -1,0 +1,201 @@
+package dev.highlander.page.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.Status;
+import dev.highlander.internal.job.LastOutput;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.page.internal.Page.Reply;
+import dev.highlander.page.internal.Picture.Permit;
+import dev.highlander.page.internal.Picture.Site;
+import dev.highlander.page.internal.Source.Reading;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class PageTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration NEVER = Duration.ofDays(1);
+    private static final String ODD = "\"\\\n\u001b[31m</script> \ud83d\ude00";
+
+    private final AtomicInteger readings = new AtomicInteger();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<Page> pages = new ArrayList<>();
+    private final List<Thread> readers = new CopyOnWriteArrayList<>();
+    private volatile Optional<RuntimeException> failure = Optional.empty();
+
+    private final class Counted implements Source {
+        @Override
+        public KeyDirectory directory() {
+            return List::of;
+        }
+
+        @Override
+        public Reading read() {
+            readers.add(Thread.currentThread());
+            readings.incrementAndGet();
+            fail();
+            Holder holder = new Holder("a", Optional.of(ODD), OptionalLong.of(Long.MAX_VALUE), Optional.empty());
+            Status status = new Status(List.of(Entry.held(Key.of("relay"), holder)), List.of(), List.of());
+            return new Reading(status, List.of(), false, Map.of(), List.of(), List.of());
+        }
+
+        @Override
+        public Receipt request(Request request) {
+            fail();
+            requests.add(request.toString());
+            Receipt.Outcome outcome = request.name().equals("relay") ? Receipt.Outcome.DONE : Receipt.Outcome.LATE;
+            return new Receipt(outcome, "The answer.", List.of(), List.of(), List.of(), List.of(), false);
+        }
+
+        @Override
+        public Optional<LastOutput> output(Key key, String job) {
+            return Optional.of(
+                    new LastOutput("a", 1, Instant.EPOCH, Instant.EPOCH, ODD.getBytes(StandardCharsets.UTF_8)));
+        }
+
+        @Override
+        public Optional<Locks> own() {
+            return Optional.empty();
+        }
+
+        private void fail() {
+            failure.ifPresent(thrown -> {
+                throw thrown;
+            });
+        }
+    }
+
+    private Page page(Permit permit, Duration pause, Duration linger) {
+        Page page = new Page(
+                new Counted(),
+                new Site("default", "a test", permit, "Switch it on.", permit, "Switch it on."),
+                new Watch.Pace(pause, pause, linger));
+        pages.add(page);
+        return page;
+    }
+
+    @AfterEach
+    void close() {
+        pages.forEach(Page::close);
+        await().atMost(PATIENCE).until(() -> readers.stream().noneMatch(Thread::isAlive));
+    }
+
+    private static JsonNode json(Reply reply) {
+        return new JsonMapper().readTree(reply.body());
+    }
+
+    private static JsonNode state(Page page) {
+        return json(page.state(Optional.empty()).join());
+    }
+
+    @Test
+    void nothing_is_read_without_a_viewer_and_twenty_viewers_share_one_reading() {
+        Page page = page(Permit.ON, NEVER, NEVER);
+        assertThat(readings).hasValue(0);
+
+        List<CompletableFuture<Reply>> replies = IntStream.range(0, 20)
+                .parallel()
+                .mapToObj(viewer -> page.state(Optional.of("relay").filter(key -> viewer % 2 == 0)))
+                .toList();
+
+        assertThat(replies)
+                .allSatisfy(
+                        reply -> assertThat(json(reply.join()).at("/keys/0/key").asString())
+                                .isEqualTo("relay"));
+        assertThat(readings).hasValue(1);
+    }
+
+    @Test
+    void the_readings_end_after_the_last_viewer_and_the_next_one_gets_a_new_picture() {
+        Page page = page(Permit.ON, Duration.ofMillis(10), Duration.ofMillis(50));
+        state(page);
+        await().atMost(PATIENCE).until(() -> readers.stream().noneMatch(Thread::isAlive));
+        Instant later = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+
+        assertThat(Instant.parse(state(page).at("/at").asString())).isAfterOrEqualTo(later);
+    }
+
+    @Test
+    void an_outage_or_a_bug_is_shown_and_ends_no_reading() {
+        Page page = page(Permit.ON, Duration.ofMillis(10), NEVER);
+        state(page);
+
+        failure = Optional.of(new LocksUnavailableException("The server is down.", null));
+        JsonNode down = await().atMost(PATIENCE).until(() -> state(page), state -> state.has("error"));
+        assertThat(down.at("/error").asString()).isEqualTo("The server is down.");
+        assertThat(down.at("/keys/0/key").asString()).isEqualTo("relay");
+        assertThat(page.request("pause", "relay", null, null).status()).isEqualTo(503);
+
+        failure = Optional.of(new IllegalStateException("a secret"));
+        JsonNode bug = await().atMost(PATIENCE)
+                .until(() -> state(page), state -> state.toString().contains("IllegalStateException"));
+        assertThat(bug.toString()).doesNotContain("a secret");
+
+        failure = Optional.empty();
+        await().atMost(PATIENCE).until(() -> !state(page).has("error"));
+    }
+
+    @Test
+    void texts_and_large_tokens_arrive_unchanged() {
+        Page page = page(Permit.ON, NEVER, NEVER);
+
+        assertThat(state(page).at("/keys/0/holder/address").asString()).isEqualTo(ODD);
+        assertThat(state(page).at("/keys/0/holder/token").stringValue()).isEqualTo("9223372036854775807");
+        assertThat(json(page.output("relay", null)).at("/text").asString()).isEqualTo(ODD);
+    }
+
+    @Test
+    void a_request_gets_its_receipt_and_a_new_reading() {
+        Page page = page(Permit.ON, NEVER, NEVER);
+        state(page);
+
+        assertThat(page.request("move", "relay", "b", null).status()).isEqualTo(200);
+        Reply late = page.request("drain", "b", null, null);
+
+        assertThat(late.status()).isEqualTo(409);
+        assertThat(json(late).at("/outcome").asString()).isEqualTo("late");
+        assertThat(requests).containsExactly("move relay --to b", "drain b");
+        await().atMost(PATIENCE).until(() -> readings.get() > 1);
+    }
+
+    @Test
+    void a_wrong_or_forbidden_request_is_not_sent() {
+        Page page = page(Permit.ON, NEVER, NEVER);
+        Page readOnly = page(Permit.OFF, NEVER, NEVER);
+
+        assertThat(List.of(
+                        page.request("halt", "relay", null, null),
+                        page.request("move", "relay", null, null),
+                        page.request("pause", " ", null, null),
+                        page.request("pause", "relay", null, "one job"),
+                        page.request("start", "relay", "b", null)))
+                .extracting(Reply::status)
+                .containsOnly(400);
+        assertThat(readOnly.request("pause", "relay", null, null).status()).isEqualTo(403);
+        assertThat(readOnly.output("relay", null).status()).isEqualTo(403);
+        assertThat(requests).isEmpty();
+    }
+}
