@@ -33,6 +33,10 @@
       <artifactId>highlander-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-page</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

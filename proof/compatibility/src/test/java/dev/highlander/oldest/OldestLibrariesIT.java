@@ -27,6 +27,7 @@ class OldestLibrariesIT {
     private static final List<String> MODULES = List.of(
             "highlander-core",
             "highlander-micrometer",
+            "highlander-page",
             "highlander-testkit",
             "services/postgres",
             "services/jdbc",

@@ -2,18 +2,23 @@ package dev.highlander.spring;
 
 import dev.highlander.Highlander;
 import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.actuator.EndpointPage;
 import dev.highlander.spring.internal.actuator.HighlanderInfo;
 import dev.highlander.spring.internal.actuator.HighlanderWebExtension;
 import dev.highlander.spring.internal.actuator.LastTransitions;
 import dev.highlander.spring.internal.actuator.LocksWatch;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;
+import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /** Defines Highlander's endpoint and info contributor, if the application has Boot's Actuator. */
 @AutoConfiguration(after = HighlanderAutoConfiguration.class)
@@ -31,8 +36,22 @@ public class HighlanderActuatorAutoConfiguration {
 
     @Bean
     @ConditionalOnBean(HighlanderEndpoint.class)
-    HighlanderWebExtension highlanderWebExtension(HighlanderEndpoint endpoint) {
-        return new HighlanderWebExtension(endpoint);
+    HighlanderWebExtension highlanderWebExtension(HighlanderEndpoint endpoint, EndpointPage page) {
+        return new HighlanderWebExtension(endpoint, page);
+    }
+
+    @Bean
+    @ConditionalOnBean(HighlanderEndpoint.class)
+    EndpointPage highlanderPage(
+            Highlander highlander,
+            HighlanderProperties properties,
+            Environment environment,
+            ObjectProvider<EndpointAccessResolver> access) {
+        return new EndpointPage(
+                highlander,
+                properties.namespace(),
+                environment,
+                access.getIfUnique(() -> new PropertiesEndpointAccessResolver(environment)));
     }
 
     @Bean

@@ -7,46 +7,73 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.Selector.Match;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
+import org.springframework.lang.Nullable;
 
-/** Adds to the endpoint what only HTTP needs: keys with slashes, which span several segments of a path, and status codes. */
+/** Adds to the endpoint what only HTTP needs: keys with slashes, which span several segments of a path, status codes, and the page. */
 @EndpointWebExtension(endpoint = HighlanderEndpoint.class)
+@SuppressWarnings("deprecation") // Boot 3.5 takes a parameter as optional only by Spring's own Nullable
 public final class HighlanderWebExtension {
     private static final int CONFLICT = 409;
 
     private final HighlanderEndpoint endpoint;
+    private final EndpointPage page;
 
-    public HighlanderWebExtension(HighlanderEndpoint endpoint) {
+    public HighlanderWebExtension(HighlanderEndpoint endpoint, EndpointPage page) {
         this.endpoint = endpoint;
+        this.page = page;
     }
 
     @ReadOperation
-    public @Nullable List<SingletonReport> singleton(
-            @Selector String key, @Selector(match = Match.ALL_REMAINING) String[] rest) {
-        return endpoint.singleton(joined(key, rest));
+    public WebEndpointResponse<Object> singleton(@Selector String key) {
+        return singleton(key, new String[0], null, null);
     }
 
+    /** A singleton's key comes before a path of the page. {@code name} and {@code job} are for the page. */
+    @ReadOperation
+    public WebEndpointResponse<Object> singleton(
+            @Selector String key,
+            @Selector(match = Match.ALL_REMAINING) String[] rest,
+            @Nullable String name,
+            @Nullable String job) {
+        String path = joined(key, rest);
+        List<SingletonReport> reports = endpoint.singleton(path);
+        return reports != null
+                ? new WebEndpointResponse<>(reports)
+                : page.read(path, name, job)
+                        .orElseGet(() -> new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND));
+    }
+
+    /** Takes a step-down with {@code standAside}, and the requests of the page with the other parameters. */
     @WriteOperation
-    public List<SingletonReport> stepDown(
-            @Selector String key, @Selector(match = Match.ALL_REMAINING) String[] rest, Duration standAside) {
-        return endpoint.stepDown(joined(key, rest), standAside);
+    public WebEndpointResponse<Object> stepDown(
+            @Selector String key,
+            @Selector(match = Match.ALL_REMAINING) String[] rest,
+            @Nullable Duration standAside,
+            @Nullable String action,
+            @Nullable String name,
+            @Nullable String to,
+            @Nullable String job) {
+        String path = joined(key, rest);
+        if (standAside != null) {
+            return new WebEndpointResponse<>(endpoint.stepDown(path, standAside));
+        }
+        if (path.equals("page/api/request")) {
+            return page.request(action, name, to, job);
+        }
+        throw new InvalidEndpointRequestException("The request has no standAside.", "Missing parameters: standAside");
     }
 
     /** Gives a failed request a failing status, because {@code curl --fail} and deployment hooks look at nothing else. */
     @WriteOperation
-    @SuppressWarnings("deprecation") // Boot 3.5 takes a parameter as optional by this annotation only
     public WebEndpointResponse<RequestReport> request(
-            String action,
-            String name,
-            @org.springframework.lang.Nullable String to,
-            @org.springframework.lang.Nullable Boolean force,
-            @org.springframework.lang.Nullable String job) {
+            String action, String name, @Nullable String to, @Nullable Boolean force, @Nullable String job) {
         RequestReport report = endpoint.request(action, name, to, force, job);
         int status = switch (report.outcome()) {
             case "DONE" -> WebEndpointResponse.STATUS_OK;

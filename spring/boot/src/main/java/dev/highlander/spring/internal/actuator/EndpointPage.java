@@ -1,0 +1,85 @@
+package dev.highlander.spring.internal.actuator;
+
+import dev.highlander.Highlander;
+import dev.highlander.page.internal.NodeSource;
+import dev.highlander.page.internal.Page;
+import dev.highlander.page.internal.Page.Reply;
+import dev.highlander.page.internal.Picture.Permit;
+import dev.highlander.page.internal.Picture.Site;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
+import org.springframework.boot.actuate.endpoint.EndpointId;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.util.MimeType;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
+
+/**
+ * Serves the page below the endpoint, at {@code page}. So the rules of exposure, access and security for the endpoint cover it too.
+ */
+public final class EndpointPage implements AutoCloseable {
+    private static final String SHOW_OUTPUT = "highlander.page.show-output";
+
+    private final Page page;
+
+    public EndpointPage(
+            Highlander highlander, String namespace, Environment environment, EndpointAccessResolver access) {
+        boolean controls = access.accessFor(EndpointId.of("highlander"), Access.READ_ONLY) == Access.UNRESTRICTED;
+        boolean showsOutput =
+                Binder.get(environment).bind(SHOW_OUTPUT, Boolean.class).orElse(false);
+        Site site = new Site(
+                namespace,
+                "Seen from " + highlander.locks().node().name(),
+                controls ? Permit.ON : Permit.OFF,
+                "Set management.endpoint.highlander.access=unrestricted to get buttons.",
+                showsOutput ? Permit.ON : Permit.OFF,
+                "Set " + SHOW_OUTPUT + "=true to see output and exceptions here.");
+        page = new Page(new NodeSource(highlander), site, Page.LINGER_OF_NODE);
+    }
+
+    /** Returns empty if {@code path} is not one of the page's. */
+    Optional<WebEndpointResponse<Object>> read(String path, @Nullable String name, @Nullable String job) {
+        return switch (path) {
+            case "page", "page/", "page/index.html" -> Optional.of(response(Page.document(csrfHeader())));
+            case "page/api/state" ->
+                Optional.of(response(page.state(Optional.ofNullable(name)).join()));
+            case "page/api/output" -> Optional.of(response(page.output(name, job)));
+            default -> Optional.empty();
+        };
+    }
+
+    WebEndpointResponse<Object> request(
+            @Nullable String action, @Nullable String name, @Nullable String to, @Nullable String job) {
+        return response(page.request(action, name, to, job));
+    }
+
+    /** Spring Security refuses a POST without this header. It is read by name, because that library may be absent. */
+    private static Map<String, String> csrfHeader() {
+        RequestAttributes request = RequestContextHolder.getRequestAttributes();
+        Object csrf = request == null ? null : request.getAttribute("_csrf", RequestAttributes.SCOPE_REQUEST);
+        if (csrf == null) {
+            return Map.of();
+        }
+        BeanWrapper token = PropertyAccessorFactory.forBeanPropertyAccess(csrf);
+        return Map.of(
+                String.valueOf(token.getPropertyValue("headerName")), String.valueOf(token.getPropertyValue("token")));
+    }
+
+    private static WebEndpointResponse<Object> response(Reply reply) {
+        return new WebEndpointResponse<>(
+                new ByteArrayResource(reply.body()), reply.status(), MimeType.valueOf(reply.type()));
+    }
+
+    @Override
+    public void close() {
+        page.close();
+    }
+}
