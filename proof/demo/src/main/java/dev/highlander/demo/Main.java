@@ -27,7 +27,7 @@ public final class Main {
             Fault.RESTART_IMMEDIATE);
 
     private static final String HELP = """
-            usage: highlander demo [--short] [--beside naive] [--cluster] [--help]
+            usage: highlander demo [--short] [--beside naive] [--cluster] [--page] [--help]
 
             Starts a Postgres and three node processes that all want to run one job, and shows who runs it while
             its node is stopped, killed, frozen and cut off, and while the database is restarted. At the end a judge
@@ -39,6 +39,8 @@ public final class Main {
                               long two of them work at once; takes twice as long
               --cluster       instead: four nodes without any server, in one process, whose network splits and heals,
                               without a quorum and with one; about 30 seconds
+              --page          instead: three agents with daemons and jobs, and their page in your browser, with buttons
+                              that kill, freeze and cut off a node; until Ctrl-C
               --help          this text
 
             Exit status: 0 if there was never more than one with Highlander and the job always went on, 1 if not, or if
@@ -52,6 +54,7 @@ public final class Main {
         List<Fault> story = WHOLE_STORY;
         boolean besideNaive = false;
         boolean cluster = false;
+        boolean page = false;
         Iterator<String> words = List.of(args).iterator();
         while (words.hasNext()) {
             String arg = words.next();
@@ -61,6 +64,7 @@ public final class Main {
                     return;
                 }
                 case "--cluster" -> cluster = true;
+                case "--page" -> page = true;
                 case "--short" -> story = List.of(Fault.SIGKILL, Fault.RESTART_IMMEDIATE);
                 case "--beside" -> {
                     if (!words.hasNext() || !words.next().equals("naive")) {
@@ -73,6 +77,9 @@ public final class Main {
             }
         }
         Paper paper = new Paper(out, Terminal.wantsColours());
+        if (page) {
+            System.exit(PageDemo.run(paper));
+        }
         if (cluster) {
             Logger.getLogger("").setLevel(Level.OFF); // what matters is told
             System.exit(new ClusterDemo(paper).run());

@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
  *
  * <p>The shell ends when this JVM does, and stays out of the way of what a terminal sends to this JVM.
  */
-final class Signals {
+public final class Signals {
     private static final String SCRIPT =
             "while read -r signal targets; do kill -s \"$signal\" -- $targets 2>/dev/null; echo $?; done";
     private static final Signals SHELL = new Signals();
@@ -37,7 +37,7 @@ final class Signals {
     }
 
     /** Returns when it was sent; {@code target} is a process, or the negative number of a process group. */
-    static void send(String signal, long target) {
+    public static void send(String signal, long target) {
         String status = SHELL.order(signal, Long.toString(target));
         if (!"0".equals(status)) {
             throw new DrillException("kill -s " + signal + " -- " + target + " answered " + status + ".");

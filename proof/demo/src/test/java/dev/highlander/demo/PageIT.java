@@ -1,0 +1,305 @@
+package dev.highlander.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.openqa.selenium.Keys;
+
+/** The page in a real browser, with three agents on Postgres. The faults come last, because the other tests need calm. */
+@Tag("thorough")
+@EnabledOnOs(OS.LINUX)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PageIT {
+    private static final String MARKUP = "<img src=x onerror=document.title=1>";
+    private static final String ODD_NODE = "<b>c</b>&amp;";
+    private static final String ODD_KEY = MARKUP + "#?&=%/" + "x".repeat(60);
+    private static final int LAST = Integer.MAX_VALUE;
+    private static final String JOBS = """
+            relay: {command: [sleep, '3600'], preferred-nodes: [a]}
+            poller: {command: [sleep, '3600'], preferred-nodes: [b]}
+            report: {shell: 'echo fine', schedule: '@yearly'}
+            invoices:
+              shell: |
+                printf '\\033[31mred\\033[0m \\033]0;title\\007%1$s\\n10%%%%\\r100%%%%\\nbell\\007 \\342\\200\\256gpj.exe\\n'; exit 3
+              schedule: '@yearly'
+            '%2$s': {command: [sleep, '3600'], preferred-nodes: ['%3$s']}
+            """.formatted(MARKUP, ODD_KEY, ODD_NODE);
+
+    private final Belongings belongings = new Belongings();
+    private final Stage stage =
+            belongings.keep(new Stage(Browser.LAUNCHER, List.of("a", "b", ODD_NODE), Duration.ofSeconds(8)));
+    private Browser browser;
+    private FaultPanel panel;
+
+    @BeforeAll
+    void start() throws Exception {
+        browser = belongings.keep(new Browser());
+        stage.open(JOBS);
+        panel = belongings.keep(new FaultPanel(stage, Duration.ofHours(1), news -> {}));
+        stage.awaitCalm(5);
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> stage.request("start", "invoices").statusCode() == 200);
+        stage.await("the failure", state -> state.contains("exit status 3"));
+    }
+
+    @AfterEach
+    void no_script_has_failed() {
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @AfterAll
+    void stop() {
+        belongings.close();
+    }
+
+    /** Opens the page through the proxy with its prefix. */
+    private void open() {
+        browser.open(panel.address().resolve("highlander/"));
+        browser.awaitText("#site", "Live");
+    }
+
+    private static String row(String name) {
+        return ".keys tr[data-id^='" + name + "/']";
+    }
+
+    private static String button(String label) {
+        return "button[aria-label='" + label + "']";
+    }
+
+    private String holderOf(String key) {
+        return browser.text(row(key) + " .node");
+    }
+
+    private void enterToken(String token) {
+        browser.click("dialog[open] input[name=token]");
+        browser.press(token, Keys.ENTER);
+    }
+
+    @Test
+    void a_failed_run_comes_first_and_opens_to_its_output() throws Exception {
+        open();
+        browser.awaitText(".summary", "a person", "invoices: The last run failed: exit status 3.", "run the job now");
+        browser.screenshot("overview");
+
+        browser.click(row("invoices") + " a.outcome");
+        browser.awaitText(".runs", "Failed", "exit status 3", "Output needs the token.");
+        browser.click(".opened button");
+        enterToken("a wrong token");
+        browser.awaitText("dialog[open]", "The token is wrong.");
+        browser.screenshot("wrong-token");
+        enterToken(stage.token());
+
+        assertThat(browser.awaitText("pre", "red")).isEqualTo("red " + MARKUP + " 100% bell\\u0007 \\u202egpj.exe");
+        assertThat(browser.count("img")).isZero();
+        assertThat(browser.run(
+                                "return performance.getEntries().map(each => each.name).filter(name => name.includes('://')).join('\\n')")
+                        .lines())
+                .isNotEmpty()
+                .allMatch(url -> url.startsWith(panel.address() + "highlander/") && !url.contains(stage.token()));
+        browser.screenshot("output");
+    }
+
+    /** Each text of a real answer gets markup and an escape sequence, also those that no node could send. */
+    @Test
+    void all_texts_stay_text() throws Exception {
+        open();
+        browser.awaitText(".keys", ODD_KEY, ODD_NODE);
+        browser.click(".keys tr:first-child .name a");
+        browser.awaitText("h1", ODD_KEY);
+        browser.awaitText(".facts", ODD_NODE);
+        assertThat(browser.count("img, b")).isZero();
+
+        browser.run("""
+                const [markup, real] = [arguments[0] + '\\x1b[31m\\u202e', fetch];
+                const texts = /^(namespace|source|.*Hint|error|what|remedy|node|name|address|token|schedule|detail|reason|asker|message|\\d+)$/;
+                const spoil = (name, value) => typeof value === 'string' && texts.test(name) ? markup + value : value;
+                window.fetch = async (...request) => new Response(JSON.stringify(await (await real(...request)).json(), spoil));
+                """, MARKUP);
+        for (String address : List.of("#", "#key=relay", "#key=invoices")) {
+            browser.run("location.hash = arguments[0]", address);
+            browser.awaitText(".chart", address.equals("#") ? "invoices" : MARKUP);
+            assertThat(browser.awaitText(".summary", MARKUP + "\\u001b[31m\\u202e"))
+                    .isNotEmpty();
+            assertThat(browser.text("body")).doesNotContain("\u001b", "\u202e");
+            assertThat(browser.count("img, b")).isZero();
+            assertThat(browser.run("return document.title")).endsWith("Highlander");
+        }
+    }
+
+    /** Presses a button without the token and then with it. Returns the answer. */
+    private String pressTwice(String label) throws Exception {
+        open();
+        browser.click(button(label));
+        enterToken("a wrong token");
+        browser.awaitText("dialog[open]", "The token is wrong.");
+        assertThat(browser.count(".answer")).isZero();
+        enterToken(stage.token());
+        String answer = browser.awaitText(".answer", label, "Close");
+        browser.screenshot(label.replaceAll("\\W+", "-"));
+        return answer;
+    }
+
+    @Test
+    @Order(LAST - 2)
+    void each_button_needs_the_token_and_gives_its_true_answer() throws Exception {
+        assertThat(pressTwice("Run now: report")).startsWith("Done");
+        browser.awaitText(row("report"), "Succeeded");
+        assertThat(browser.count(row("report") + " .recent i"))
+                .as("the refused request has started no run")
+                .isOne();
+
+        assertThat(pressTwice("Pause: poller")).startsWith("Done");
+        browser.awaitText(row("poller"), "Paused");
+        assertThat(pressTwice("Resume: poller")).startsWith("Done");
+        browser.awaitText(row("poller"), "Running");
+
+        String holder = holderOf("poller");
+        assertThat(pressTwice("Move: poller")).startsWith("Done");
+        browser.awaitText("[aria-label='Latest moves']", "poller " + holder, "It ended in order");
+
+        assertThat(pressTwice("Drain: b")).startsWith("Done");
+        browser.awaitText(".nodes [data-id=b]", "Drained", "It holds no key.");
+        assertThat(pressTwice("Undrain: b")).startsWith("Done");
+        browser.awaitText(".nodes [data-id=b]", "Up");
+
+        browser.click(button("Run now: report"));
+        assertThat(stage.request("pause", "report").statusCode()).isEqualTo(200);
+        browser.click("dialog[open] .primary");
+        browser.awaitText(".answer", "Not done", "paused");
+        browser.screenshot("not-done");
+        assertThat(stage.request("resume", "report").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void an_agent_serves_the_page_without_buttons_or_output() {
+        browser.open(stage.page("b"));
+
+        browser.awaitText("body", "Read-only", "relay", "invoices");
+        assertThat(browser.count(".keys button, .nodes button")).isZero();
+        browser.click(row("invoices") + " a.outcome");
+        browser.awaitText(".opened", "Output is switched off.", "--token-file");
+    }
+
+    @Test
+    void another_site_changes_nothing_and_reads_nothing() throws Exception {
+        browser.open(stage.page("b").resolve("health"));
+
+        assertThat(browser.run("""
+                const [api, token] = arguments;
+                const pause = {method: 'POST', body: '{"action": "pause", "name": "relay"}', headers: {Authorization: 'Bearer ' + token}};
+                const tries = [fetch(api + 'state'), fetch(api + 'request', pause), fetch(api + 'request', {...pause, mode: 'no-cors'})];
+                return Promise.all(tries.map(each => each.then(answer => answer.text(), () => ''))).then(texts => texts.join(''));
+                """, stage.page() + "api/", stage.token())).isEmpty();
+
+        assertThat(browser.errors()).isNotEmpty().allMatch(error -> error.contains("CORS"));
+        assertThat(stage.request("resume", "relay").body()).contains("was not paused");
+    }
+
+    @Test
+    void it_fits_a_phone_and_passes_the_accessibility_check_in_light_and_dark() throws Exception {
+        for (Map.Entry<Integer, String> device :
+                Map.of(1400, "dark", 1000, "light", 360, "light", 320, "dark").entrySet()) {
+            open();
+            browser.emulate(device.getKey(), device.getValue());
+            check("overview", device);
+            browser.click(row("invoices") + " a.outcome");
+            browser.click(".opened button");
+            check("dialog", device);
+            enterToken(stage.token());
+            browser.awaitText("pre", "red");
+            check("run", device);
+        }
+    }
+
+    private void check(String view, Map.Entry<Integer, String> device) throws IOException {
+        String name = view + "-" + device.getKey() + "-" + device.getValue();
+        browser.screenshot(name);
+        assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
+                .as("%s fits", name)
+                .isEqualTo("true");
+        assertThat(browser.violations()).as(name).isEmpty();
+    }
+
+    @Test
+    @Order(LAST - 3)
+    void the_keyboard_is_enough_and_an_update_keeps_the_focus() {
+        open();
+        browser.tabTo("Filter");
+        browser.press("invo");
+        browser.awaitNone(row("relay"));
+        browser.tabTo("Run now: invoices");
+        browser.press(Keys.ENTER);
+        browser.awaitText("dialog[open]", "Run now");
+        browser.press(Keys.ESCAPE);
+        assertThat(browser.focused()).isEqualTo("Run now: invoices");
+
+        browser.press(Keys.SPACE, stage.token(), Keys.ENTER);
+        browser.awaitText(".answer", "Done");
+        await().atMost(Duration.ofMinutes(1)).until(() -> browser.count(".recent i.bad") == 2);
+        assertThat(browser.focused()).isEqualTo("Run now: invoices");
+
+        browser.tabTo("invoices");
+        browser.press(Keys.ENTER);
+        browser.awaitText("h1", "invoices");
+        assertThat(browser.focused()).isEqualTo("invoices");
+        browser.tabTo("Failed");
+        browser.press(Keys.TAB, Keys.ENTER);
+        browser.awaitText(".opened", "No output of this run is kept.");
+    }
+
+    @Test
+    @Order(LAST - 1)
+    void it_says_when_its_server_is_gone_and_recovers() throws Exception {
+        open();
+
+        stage.killPage();
+        browser.awaitText("body", "No connection.", "Not live", "The present state is unknown", "relay");
+        browser.screenshot("no-connection");
+        stage.startPage();
+
+        browser.awaitNone("#alarm p");
+    }
+
+    @Test
+    @Order(LAST)
+    void a_takeover_is_shown_live_with_its_gap_and_its_cause() throws Exception {
+        browser.open(panel.address());
+        browser.run("sessionStorage.setItem('struck', 'yes'); location.reload()"); // or the panel would kill a node by
+        // itself
+        browser.awaitText("aside", "watch its keys move");
+        browser.enterFrame();
+        browser.awaitText(row("relay"), "Running");
+        String holder = holderOf("relay");
+
+        browser.leaveFrame();
+        browser.click("fieldset:nth-of-type(" + (stage.nodes().indexOf(holder) + 1) + ") [value=FREEZE]");
+        browser.enterFrame();
+
+        browser.awaitText(
+                "[aria-label='Latest moves'] tr[data-id^=relay]",
+                "relay " + holder,
+                "up to ",
+                "Its node crashed, hung or was cut off.");
+        browser.awaitText(row("relay"), "Running");
+        assertThat(holderOf("relay")).isNotEqualTo(holder);
+        browser.click(".choice button:nth-child(2)");
+        browser.awaitText(".chart", "No node");
+        browser.screenshot("takeover");
+    }
+}
