@@ -20,6 +20,9 @@ record Gate(Set<String> hosts, Optional<String> token) {
     private static final Pattern ALWAYS_OURS =
             Pattern.compile("[0-9]+(\\.[0-9]+){3}|\\[[0-9a-f:.]+]|(.*\\.)?localhost");
 
+    /** The login of a proxy may need the header {@code Authorization}. */
+    private static final String TOKEN_HEADER = "Highlander-Token";
+
     /** Returns the refusal of a request that another site has made the browser send. */
     Optional<Reply> checkSite(IncomingRequest request) {
         String host = request.header("Host").orElse("localhost").toLowerCase(Locale.ROOT);
@@ -44,20 +47,19 @@ record Gate(Set<String> hosts, Optional<String> token) {
                                 "The request comes from another site. If the page is behind a proxy, give the proxy's name to --allow-host."));
     }
 
-    /** Returns the refusal of a request without the right token. */
+    /** Returns the refusal of a request without the right token. The status 401 would make a browser forget its login at a proxy. */
     Optional<Reply> checkToken(IncomingRequest request) {
-        Optional<String> given = request.header("Authorization")
-                .filter(value -> value.regionMatches(true, 0, "Bearer ", 0, 7))
-                .map(value -> value.substring(7).strip());
+        Optional<String> given = request.header(TOKEN_HEADER);
         if (given.isEmpty()) {
-            return Optional.of(Reply.error(401, "This needs the token. It is in the file of --token-file."));
+            return Optional.of(Reply.error(
+                    403, "The header " + TOKEN_HEADER + " is missing. Send the token of --token-file in it."));
         }
         boolean isRight = token.filter(own -> MessageDigest.isEqual(
                         given.get().getBytes(StandardCharsets.UTF_8), own.getBytes(StandardCharsets.UTF_8)))
                 .isPresent();
         return isRight
                 ? Optional.empty()
-                : Optional.of(Reply.error(401, "The token is wrong. It is in the file of --token-file."));
+                : Optional.of(Reply.error(403, "The token is wrong. It is in the file of --token-file."));
     }
 
     static String nameOf(String hostAndPort) {

@@ -22,7 +22,6 @@ public final class StatusServer {
     private static final Map<Integer, String> PHRASES = Map.ofEntries(
             Map.entry(OK, "OK"),
             Map.entry(400, "Bad Request"),
-            Map.entry(401, "Unauthorized"),
             Map.entry(403, "Forbidden"),
             Map.entry(404, "Not Found"),
             Map.entry(405, "Method Not Allowed"),
@@ -110,7 +109,6 @@ public final class StatusServer {
                 + "\r\nContent-Length: " + reply.body().length
                 + "\r\nDate: " + DateTimeFormatter.RFC_1123_DATE_TIME.format(OffsetDateTime.now(ZoneOffset.UTC))
                 + "\r\nAllow: " + (takesPost ? "POST" : "GET, HEAD, OPTIONS")
-                + (reply.status() == 401 ? "\r\nWWW-Authenticate: Bearer" : "")
                 + "\r\nX-Content-Type-Options: nosniff\r\nX-Frame-Options: SAMEORIGIN"
                 + "\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n";
         ByteBuffer first = StandardCharsets.US_ASCII.encode(head);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class AgentsPageTest extends Agents {
     private static final String TOKEN = "a token that is long enough";
-    private static final String WITH_TOKEN = "Authorization: Bearer " + TOKEN;
+    private static final String WITH_TOKEN = "Highlander-Token: " + TOKEN;
     private static final String PAUSE = "{\"action\": \"pause\", \"name\": \"relay\"}";
 
     private int port;
@@ -84,8 +84,12 @@ class AgentsPageTest extends Agents {
                 "https://Ops.example/x, other.example");
 
         for (String header : List.of("Accept: */*", WITH_TOKEN + "!", "Authorization: Basic " + TOKEN)) {
-            assertThat(send("POST /api/request", PAUSE, header)).startsWith("401");
-            assertThat(send("GET /api/output?name=relay", "", header)).startsWith("401");
+            assertThat(send("POST /api/request", PAUSE, header))
+                    .startsWith("403")
+                    .contains("--token-file");
+            assertThat(send("GET /api/output?name=relay", "", header))
+                    .startsWith("403")
+                    .contains("--token-file");
         }
         for (String header : List.of(
                 "Host: rebound.example",
@@ -121,6 +125,7 @@ class AgentsPageTest extends Agents {
                         PAUSE,
                         WITH_TOKEN,
                         "Host: 127.0.0.1:1",
+                        "Authorization: Basic b3BzOnByb3h5",
                         "Origin: https://ops.example"))
                 .startsWith("200")
                 .contains("\"outcome\":\"done\"");

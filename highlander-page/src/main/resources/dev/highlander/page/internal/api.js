@@ -27,7 +27,7 @@ const now = () => Date.now() + skew;
 // Resolves to {status, body, size}. The status is 0 if no answer came. A failure without a receipt has body.error.
 async function call(path, { body, withToken, patience = 15 * SECOND } = {}) {
   const headers = { Accept: 'application/json' };
-  if (withToken && token.value) headers.Authorization = 'Bearer ' + token.value;
+  if (withToken && token.value) headers['Highlander-Token'] = token.value;
   if (body) {
     // Spring Security wants its token in a header. It is in a cookie, or came with the page.
     const cookie = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]*)/);
@@ -46,6 +46,8 @@ async function call(path, { body, withToken, patience = 15 * SECOND } = {}) {
     return { status: 0, body: { error: 'The server of this page does not answer.', isForeign: true }, size: 0 };
   }
 }
+
+const isTokenRefused = (status, body) => status === 403 && !body.isForeign && Boolean(token.value);
 
 // Explains the answer of a proxy, or of an application's security.
 function foreign(response) {

@@ -87,7 +87,7 @@ async function loadOutput(isAsked) {
   const { status, body } = await call('output?' + new URLSearchParams({ name: route.key, job: route.job ?? route.key }), { withToken: true });
   if (route !== state.route) return;
   state.output = body.error ? body : { ...body, text: terminalText(body.text) };
-  if (status === 401 && !body.isForeign) {
+  if (isTokenRefused(status, body)) {
     forgetToken();
     if (isAsked) askForToken(() => loadOutput(true), body.error);
   }

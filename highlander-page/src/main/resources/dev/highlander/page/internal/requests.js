@@ -71,7 +71,7 @@ async function send(request, subject, targets) {
   answers = [...answers.filter(each => each.verdict !== RECEIPTS.done), answer];
   showAnswers();
   const { status, body } = await call('request', { body: request, withToken: true, patience: 3 * MINUTE });
-  if (status === 401 && !body.isForeign) {
+  if (isTokenRefused(status, body)) {
     token.set(null);
     dismiss(answer);
     confirmRequest(request, subject, targets, body.error);

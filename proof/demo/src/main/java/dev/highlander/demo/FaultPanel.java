@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 final class FaultPanel implements AutoCloseable {
     private static final String PREFIX = "/highlander/";
     private static final List<String> PASSED_HEADERS =
-            List.of("Accept", "Authorization", "Content-Type", "Sec-Fetch-Site");
+            List.of("Accept", "Highlander-Token", "Content-Type", "Sec-Fetch-Site");
 
     private final Stage stage;
     private final Duration healsAfter;
@@ -68,8 +68,7 @@ final class FaultPanel implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         Matcher fault = Pattern.compile("/fault/([0-2])/(KILL|FREEZE|CUT)").matcher(path);
-        boolean hasToken =
-                ("Bearer " + stage.token()).equals(exchange.getRequestHeaders().getFirst("Authorization"));
+        boolean hasToken = stage.token().equals(exchange.getRequestHeaders().getFirst("Highlander-Token"));
         if (!String.valueOf(exchange.getRequestHeaders().getFirst("Host"))
                 .matches("(127\\.0\\.0\\.1|localhost)(:\\d+)?")) {
             reply(exchange, 403, "text/plain", "The demo answers only at " + address());

@@ -218,7 +218,7 @@ final class Stage implements AutoCloseable {
     /** Sends a request through the page's API. {@code name} must need no escape in JSON. */
     HttpResponse<String> request(String action, String name) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(page().resolve("api/request"))
-                .header("Authorization", "Bearer " + token)
+                .header("Highlander-Token", token)
                 .POST(BodyPublishers.ofString("{\"action\":\"" + action + "\",\"name\":\"" + name + "\"}"))
                 .build();
         return client.send(request, BodyHandlers.ofString());

@@ -202,7 +202,7 @@ class PageIT {
 
         assertThat(browser.run("""
                 const [api, token] = arguments;
-                const pause = {method: 'POST', body: '{"action": "pause", "name": "relay"}', headers: {Authorization: 'Bearer ' + token}};
+                const pause = {method: 'POST', body: '{"action": "pause", "name": "relay"}', headers: {'Highlander-Token': token}};
                 const tries = [fetch(api + 'state'), fetch(api + 'request', pause), fetch(api + 'request', {...pause, mode: 'no-cors'})];
                 return Promise.all(tries.map(each => each.then(answer => answer.text(), () => ''))).then(texts => texts.join(''));
                 """, stage.page() + "api/", stage.token())).isEmpty();
