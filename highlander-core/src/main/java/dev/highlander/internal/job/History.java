@@ -35,16 +35,10 @@ import java.util.stream.Collectors;
  * @param stored whether a store was read
  * @param unasked says which setting would store records, if there is no store because nobody has asked for one
  * @param gaps sentences that say why jobs may be missing
- * @param silent the nodes that were asked, and did not answer
  * @param hasAgents whether the store shows that the namespace has had an agent
  */
 public record History(
-        List<JobStatus> jobs,
-        boolean stored,
-        Optional<Problem> unasked,
-        List<String> gaps,
-        List<String> silent,
-        boolean hasAgents) {
+        List<JobStatus> jobs, boolean stored, Optional<Problem> unasked, List<String> gaps, boolean hasAgents) {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
     private static final int BATCH = 40;
@@ -100,7 +94,7 @@ public record History(
                 job.problem().filter(KnownJobs::isDamage).ifPresent(more::add);
             }
         }
-        return new History(wanted, stored, unasked, more, silent, hasAgents);
+        return new History(wanted, stored, unasked, more, hasAgents);
     }
 
     /** Whether the job has left the file of the agent that held it last. */
@@ -138,7 +132,6 @@ public record History(
         final KnownJobs known = new KnownJobs();
         final List<String> gaps = new ArrayList<>();
         final Optional<Problem> unstored;
-        List<String> silent = List.of();
 
         Reader(RecordAccess store) throws InterruptedException {
             unstored = store.use(records -> {
@@ -153,7 +146,7 @@ public record History(
         void askNodes(Asking asking) throws InterruptedException {
             unstored.filter(JobLog::isUnwanted).ifPresent(why -> gaps.add("The stored jobs can't be read. " + why));
             try {
-                silent = asking.ask();
+                List<String> silent = asking.ask();
                 if (unstored.isPresent()) {
                     Sentences.silence(silent).ifPresent(gaps::add);
                 }
@@ -209,7 +202,6 @@ public record History(
                     unstored.isEmpty(),
                     unstored.filter(why -> !JobLog.isUnwanted(why)),
                     List.copyOf(gaps),
-                    silent,
                     known.hasAgents());
         }
     }

@@ -1,0 +1,41 @@
+package dev.highlander.compatibility;
+
+import dev.highlander.Receipt;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** The fields and values of the page's API. They are the names in internal records, so a mere renaming would break scripts. */
+class PromisedPageTest {
+    private final SortedSet<String> lines = new TreeSet<>();
+
+    @Test
+    void scripts_find_the_same_fields() throws Exception {
+        add("state", Class.forName("dev.highlander.page.internal.Picture"));
+        add("output", Class.forName("dev.highlander.page.internal.Page$Output"));
+        add("request", Receipt.class);
+
+        Promises.in("page-api.txt").areExactly(lines);
+    }
+
+    private void add(String path, Type type) {
+        if (type instanceof ParameterizedType wrapper) {
+            add(wrapper.getRawType().equals(List.class) ? path + "[]" : path, wrapper.getActualTypeArguments()[0]);
+        } else if (type instanceof Class<?> fields && fields.isRecord()) {
+            for (RecordComponent field : fields.getRecordComponents()) {
+                add(path + "." + field.getName(), field.getGenericType());
+            }
+        } else if (type instanceof Class<?> values && values.isEnum()) {
+            for (Object value : values.getEnumConstants()) {
+                lines.add(path + " may be " + ((Enum<?>) value).name().toLowerCase(Locale.ROOT));
+            }
+        } else {
+            lines.add(path);
+        }
+    }
+}
