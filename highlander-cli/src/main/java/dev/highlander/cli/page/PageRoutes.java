@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.highlander.cli.run.IncomingRequest;
 import dev.highlander.cli.run.StatusServer;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.page.internal.Document;
 import dev.highlander.page.internal.Page;
 import dev.highlander.page.internal.Page.Reply;
 import dev.highlander.page.internal.Picture.Permit;
@@ -62,8 +63,11 @@ final class PageRoutes implements StatusServer.Routes {
         }
         // A probe with a mistyped path must not get the page, and succeed.
         boolean isBrowser = request.header("Accept").orElse("").contains("application/xhtml+xml");
-        boolean wantsPage = path.equals("/") || (isBrowser && path.endsWith("/"));
-        return wantsPage && isRead(request) ? Optional.of(completedFuture(Page.document(Map.of()))) : Optional.empty();
+        Optional<String> part = request.parameter("name");
+        boolean wantsPage = path.equals("/") || (path.endsWith("/") && (isBrowser || part.isPresent()));
+        return wantsPage && isRead(request)
+                ? Optional.of(completedFuture(Document.part(part, Map.of())))
+                : Optional.empty();
     }
 
     private static boolean isRead(IncomingRequest request) {
@@ -85,7 +89,7 @@ final class PageRoutes implements StatusServer.Routes {
                         request.parameter("job").orElse(null));
         Permit permit = changes ? page.site().control() : page.site().output();
         if (permit == Permit.OFF) {
-            return completedFuture(changes ? page.request(null, null, null, null) : page.output(null, null));
+            return completedFuture(changes ? page.readOnly() : page.withoutOutput());
         }
         return gate.checkToken(request).map(CompletableFuture::completedFuture).orElseGet(() -> later(work));
     }

@@ -9,7 +9,6 @@ import dev.highlander.page.internal.Picture.Site;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -63,11 +62,6 @@ public final class Page implements AutoCloseable {
         return site;
     }
 
-    /** Returns the page itself, which contains no data. The page sends {@code headers} with its requests. */
-    public static Reply document(Map<String, String> headers) {
-        return new Reply(200, "text/html;charset=utf-8", Document.bytes(headers));
-    }
-
     /** Waits for the first reading, and returns the reason if it has failed. */
     public Optional<String> firstError() {
         return watch.latest().join().picture().error();
@@ -88,7 +82,7 @@ public final class Page implements AutoCloseable {
     /** Answers with the last output of a key. Blocks. */
     public Reply output(@Nullable String key, @Nullable String job) {
         if (site.output() == Permit.OFF) {
-            return Reply.error(403, "Output is switched off. " + site.outputHint());
+            return withoutOutput();
         }
         return answer(() -> {
             String name = required("name", key);
@@ -105,20 +99,30 @@ public final class Page implements AutoCloseable {
                             () -> Reply.error(
                                     404,
                                     "No output of " + name
-                                            + " is available here. Open the page of the node that ran it, or read that node's log."));
+                                            + " is available here. Java code leaves only its last exception, on its own node. Read the page or the log of the node that ran it."));
         });
     }
 
     /** Sends a request to the nodes, and answers with its receipt. Blocks until the request has had its effect, or has failed. */
     public Reply request(@Nullable String action, @Nullable String name, @Nullable String to, @Nullable String job) {
         if (site.control() == Permit.OFF) {
-            return Reply.error(403, "This page is read-only. " + site.controlHint());
+            return readOnly();
         }
         return answer(() -> {
             Receipt receipt = source.request(requestOf(required("action", action), required("name", name), to, job));
             watch.hurry();
             return Reply.json(receipt.succeeded() ? 200 : 409, receipt);
         });
+    }
+
+    /** The answer to a request while control is off. */
+    public Reply readOnly() {
+        return Reply.error(403, "This page is read-only. " + site.controlHint());
+    }
+
+    /** The answer to a question for output while output is off. */
+    public Reply withoutOutput() {
+        return Reply.error(403, "Output is switched off. " + site.outputHint());
     }
 
     private static Request requestOf(String action, String name, @Nullable String to, @Nullable String job) {
@@ -161,8 +165,7 @@ public final class Page implements AutoCloseable {
             return Reply.error(503, String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Reply.error(
-                    503, "The server stopped before it had the answer. Look at the state before you ask again.");
+            return Reply.error(503, "The server stopped before it had the answer.");
         }
     }
 

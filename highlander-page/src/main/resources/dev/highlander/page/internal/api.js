@@ -1,7 +1,6 @@
 // Calls the JSON API. Its address follows from the page's own, so any prefix works.
 
 const API = location.origin + location.pathname.replace(/\/(index\.html)?$/, '') + '/api/';
-const SERVER_HEADERS = Object.fromEntries(new URLSearchParams(document.querySelector('meta[name=request-headers]').content));
 
 // The token stays in this tab. A browser may forbid the storage; the token then lasts until a reload.
 const token = {
@@ -25,14 +24,10 @@ let skew = 0;
 const now = () => Date.now() + skew;
 
 // Resolves to {status, body, size}. The status is 0 if no answer came. A failure without a receipt has body.error.
-async function call(path, { body, withToken, patience = 15 * SECOND } = {}) {
-  const headers = { Accept: 'application/json' };
+async function call(path, { body, withToken, csrf, patience = 15 * SECOND } = {}) {
+  const headers = { Accept: 'application/json', ...csrf };
   if (withToken && token.value) headers['Highlander-Token'] = token.value;
-  if (body) {
-    // Spring Security wants its token in a header. It is in a cookie, or came with the page.
-    const cookie = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]*)/);
-    Object.assign(headers, cookie && { 'X-XSRF-TOKEN': decodeURIComponent(cookie[1]) }, SERVER_HEADERS, { 'Content-Type': 'application/json' });
-  }
+  if (body) headers['Content-Type'] = 'application/json';
   try {
     const options = { headers, cache: 'no-store', signal: AbortSignal.timeout(patience) };
     const response = await fetch(API + path, body ? { ...options, method: 'POST', body: JSON.stringify(body) } : options);
@@ -41,17 +36,34 @@ async function call(path, { body, withToken, patience = 15 * SECOND } = {}) {
     const text = await response.text();
     const parsed = attempt(() => JSON.parse(text));
     const isOurs = parsed?.site || parsed?.outcome || parsed?.text != null || (parsed?.error && !parsed.status);
-    return { status: response.status, body: isOurs ? parsed : { error: foreign(response), isForeign: true }, size: text.length };
+    if (isOurs) return { status: response.status, body: parsed, size: text.length };
+    const status = response.ok ? 401 : response.status; // a login form has answered
+    return { status, body: { error: foreign(status), isForeign: true }, size: 0 };
   } catch {
     return { status: 0, body: { error: 'The server of this page does not answer.', isForeign: true }, size: 0 };
   }
 }
 
+// Spring Security wants its CSRF token either as it came with the page, or as it is in a cookie. A request that it refuses has no effect.
+async function post(body) {
+  const sendWith = csrf => call('request', { body, withToken: true, csrf, patience: 3 * MINUTE });
+  const answer = await sendWith(await csrfOfPage());
+  const cookie = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]*)/);
+  return cookie && answer.body.isForeign && answer.status === 403 ? sendWith({ 'X-XSRF-TOKEN': cookie[1] }) : answer;
+}
+
+// Loads the page anew, because each login replaces the token.
+async function csrfOfPage() {
+  if (!document.querySelector('meta[name=request-headers]').content) return {};
+  const html = await fetch(location.href, { cache: 'no-store', signal: AbortSignal.timeout(15 * SECOND) }).then(page => page.text()).catch(() => '');
+  return Object.fromEntries(new URLSearchParams(html.match(/name="request-headers" content="([^"]*)"/)?.[1].replaceAll('&amp;', '&')));
+}
+
 const isTokenRefused = (status, body) => status === 403 && !body.isForeign && Boolean(token.value);
 
 // Explains the answer of a proxy, or of an application's security.
-function foreign(response) {
-  return response.redirected || [200, 401, 403].includes(response.status)
-    ? `The server refuses this viewer (status ${response.status}). Reload the page to log in, or ask for the right.`
-    : `The server answers with status ${response.status}.`;
+function foreign(status) {
+  return [401, 403].includes(status)
+    ? 'The server refuses this viewer. Reload the page to log in, or ask for the right.'
+    : `The server answers with status ${status}.`;
 }

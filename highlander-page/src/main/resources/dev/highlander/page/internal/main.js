@@ -7,6 +7,7 @@ const state = {
   failure: null, // why the last call failed
   output: null,
   filter: '',
+  group: 'all',
   rows: ROWS_AT_ONCE,
   allConcerns: false,
   span: null,
@@ -15,6 +16,15 @@ const state = {
 
 // A reading waits for silent nodes, and an unwatched server reads every 15 s.
 const STALE_AFTER = 30 * SECOND;
+const DELAYED_AFTER = 10 * SECOND;
+
+const isDelayed = () => now() - Date.parse(state.picture.at) > DELAYED_AFTER;
+
+function liveness() {
+  if (alarm()) return ['Not live', 'bad'];
+  if (!state.picture) return ['Connecting', 'busy'];
+  return isDelayed() ? ['Read ' + relative(state.picture.at), 'warn', 'The lock service or a node is slow to answer.'] : ['Live', 'good'];
+}
 
 // Says why the page is not live. The sentence stays the same during one outage, because screen readers read each change.
 function alarm() {
@@ -33,7 +43,7 @@ function render() {
     h('div.line',
       picture?.site.control === 'off' && h('span.faint', { title: picture.site.controlHint }, 'Read-only'),
       token.value && h('button', { type: 'button', do: forgetToken }, 'Forget token'),
-      badge(trouble ? ['Not live', 'bad'] : picture ? ['Live', 'good'] : ['Connecting', 'busy'])));
+      badge(liveness())));
   if (!picture || (!route.key && state.pictureOf)) {
     show(byId('view'), h('h1.verdict.plain', trouble ? 'The present state is unknown' : 'Reading the lock service'));
     return;
@@ -106,5 +116,6 @@ function follow() {
 }
 
 addEventListener('hashchange', follow);
+setInterval(() => document.hidden || render(), 5 * SECOND); // a call may hang
 document.addEventListener('visibilitychange', () => document.hidden || poll());
 follow();

@@ -70,7 +70,7 @@ async function send(request, subject, targets) {
   const answer = { id: ++sent, title: `${ACTIONS[request.action][0]}: ${subject}`, verdict: ['Sent', 'busy'], lines: ['Waiting for the nodes.'] };
   answers = [...answers.filter(each => each.verdict !== RECEIPTS.done), answer];
   showAnswers();
-  const { status, body } = await call('request', { body: request, withToken: true, patience: 3 * MINUTE });
+  const { status, body } = await post(request);
   if (isTokenRefused(status, body)) {
     token.set(null);
     dismiss(answer);
@@ -80,7 +80,7 @@ async function send(request, subject, targets) {
   } else if (status >= 400 && status < 500) {
     Object.assign(answer, { verdict: RECEIPTS.not_done, lines: [body.error] });
   } else {
-    Object.assign(answer, { verdict: RECEIPTS.late, lines: [body.error, 'The request may have had its effect. Look before you ask again.'] });
+    Object.assign(answer, { verdict: RECEIPTS.late, lines: [body.error, 'Look at the state before you ask again.'] });
   }
   showAnswers();
   poll();

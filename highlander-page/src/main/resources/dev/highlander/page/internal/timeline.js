@@ -33,7 +33,7 @@ function timeline(keys, isOneKey) {
 
 function choice(label, options, chosen, choose) {
   return h('div.choice', { role: 'group', 'aria-label': label }, options.map(([text, value]) =>
-    h('button', { type: 'button', 'aria-pressed': String(value === chosen), do: () => { choose(value); render(); } }, text)));
+    h('button', { type: 'button', 'data-id': String(value), 'aria-pressed': String(value === chosen), do: () => { choose(value); render(); } }, text)));
 }
 
 // The shortest span that shows each job's last run and each key's present term, but at most a day.
@@ -67,7 +67,7 @@ function mark(selector, from, to, scale, attributes, text) {
 }
 
 // Nothing is drawn for the time since the page stopped being live.
-const knownUntil = () => (alarm() ? Date.parse(state.picture.at) : now());
+const knownUntil = () => (alarm() || isDelayed() ? Date.parse(state.picture.at) : now());
 const endTime = each => (each.ended ? Date.parse(each.ended) : knownUntil());
 
 function terms(key, scale, node) {

@@ -1,7 +1,7 @@
 // The overview of all keys, and the view of one key.
 
 const LEVELS = { problem: ['Problem', 'bad'], warning: ['Warning', 'warn'], note: ['Note', 'plain'] };
-const ROWS_AT_ONCE = 50;
+const ROWS_AT_ONCE = 25;
 
 const urgent = () => state.picture.concerns.filter(concern => concern.level !== 'note');
 
@@ -16,7 +16,8 @@ function overview() {
   const { keys, nodes, concerns } = state.picture;
   const word = state.filter.trim().toLowerCase();
   const wordsOf = key => [key.key, key.holder?.node, STATES[key.state][0], ...key.jobs.flatMap(job => [job.name, OUTCOMES[lastRun(job)?.outcome]?.[0]])];
-  const matching = keys.filter(key => wordsOf(key).some(text => text?.toLowerCase().includes(word)));
+  const groups = groupsOf(keys.filter(key => wordsOf(key).some(text => text?.toLowerCase().includes(word))));
+  const matching = groups.find(group => group.id === state.group).keys;
   const tone = alarm() || !keys.length ? 'plain' : urgent().length ? LEVELS[urgent()[0].level][1] : 'good';
   return [
     h('section.card.summary', { 'data-id': 'summary', 'aria-labelledby': 'title' },
@@ -27,9 +28,19 @@ function overview() {
           [nodes.filter(node => node.state === 'up').length, 'node'],
         ].map(([number, noun]) => h('span', count(number, noun), noun === 'node' && ' up')))),
       concernList(concerns)),
-    h('div.columns', { 'data-id': 'columns' }, keyCard(matching), nodeCard(nodes, keys)),
+    h('div.columns', { 'data-id': 'columns' }, keyCard(matching, groups), nodeCard(nodes, keys)),
     keys.length > 0 && timeline(matching, false),
   ];
+}
+
+// Groups the keys by their states. The chosen group stays when it becomes empty.
+function groupsOf(keys) {
+  const named = new Set(urgent().flatMap(concern => concern.keys));
+  return [
+    { id: 'all', label: 'All', keys },
+    { id: 'urgent', label: 'Needs a person', keys: keys.filter(key => named.has(key.key)) },
+    ...Object.entries(STATES).map(([id, [label]]) => ({ id, label, keys: keys.filter(key => key.state === id) })),
+  ].filter(group => group.keys.length || ['all', state.group].includes(group.id));
 }
 
 function concernList(concerns) {
@@ -48,7 +59,7 @@ function some(names, most, draw) {
 
 const more = (label, change) => h('p.more', h('button', { type: 'button', do: () => { change(); render(); } }, label));
 
-function keyCard(keys) {
+function keyCard(keys, groups) {
   const rows = keys.flatMap(key => (key.jobs.length ? key.jobs : [null]).map(job => ({ key, job })));
   const filter = h('input', { type: 'search', placeholder: 'Filter by name, node or state', 'aria-label': 'Filter by name, node or state' });
   filter.value = state.filter;
@@ -58,12 +69,15 @@ function keyCard(keys) {
   };
   const columns = ['Name', 'State', 'Node', 'Standing by', 'Last run', 'Next run', ...(mayControl() ? ['Actions'] : [])];
   return h('section.card', { 'aria-labelledby': 'keys' },
-    h('div.heading', h('h2', { id: 'keys' }, 'Singletons and jobs'), filter),
+    h('div.heading', h('h2', { id: 'keys' }, 'Singletons and jobs'),
+      choice('Keys shown', groups.map(group => [[group.label, ' ', h('span.number', group.keys.length.toLocaleString('en'))], group.id]), state.group,
+        group => Object.assign(state, { group, rows: ROWS_AT_ONCE })),
+      filter),
     rows.length > 0 && table('list.keys', 'Singletons and jobs', columns, rows.slice(0, state.rows).map(({ key, job }) => ({
       id: key.key + '/' + (job?.name ?? ''),
       cells: keyCells(key, job).slice(0, columns.length),
     }))),
-    !rows.length && h('p.remark', state.filter ? 'Nothing matches the filter.'
+    !rows.length && h('p.remark', state.picture.keys.length ? 'Nothing matches the filter.'
       : `No node holds or wants a key in the namespace ${state.picture.site.namespace}. Check that the nodes use this lock service and namespace.`),
     rows.length > state.rows && more(`Show more (${state.rows} of ${rows.length.toLocaleString('en')})`, () => { state.rows += 4 * ROWS_AT_ONCE; }));
 }
@@ -72,7 +86,7 @@ function keyCells(key, job) {
   const isIdle = key.state === 'running' && job && !job.runs.some(run => run.began && !run.ended && run.outcome !== 'lost');
   return [
     h('div.name', h('a', { href: linkTo(key.key) }, h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
-      below(job ? job.schedule : 'singleton')),
+      below(job ? job.schedule || 'job' : 'singleton')),
     badge(STATES[isIdle ? 'idle' : key.state]),
     key.holder && h('div', nodeName(key.holder.node), key.holder.since && below('since ', clock(key.holder.since))),
     standbys(key),
@@ -99,7 +113,7 @@ function lastRunOf(key, job) {
 
 function nextRunOf(key, job) {
   if (key.pause) return faint('when resumed');
-  if (!job.next) return faint(job.overdue ? 'overdue' : 'none');
+  if (!job.next) return faint(job.overdue ? 'overdue' : job.runs.length ? 'none' : 'not known yet');
   const isDue = Date.parse(job.next) < now();
   return h('div', job.overdue ? h('span.outcome.bad', 'Overdue') : isDue ? 'due' : relative(job.next), below(clock(job.next)));
 }
@@ -198,6 +212,9 @@ function outputOf(key, job, run) {
   if (output.isLoading) return h('div.line', load('Refresh'), faint('Reading the output.'));
   if (output.error) return h('div.line', load('Refresh'), faint(output.error));
   const owner = job?.runs.find(each => each.token === output.token && Date.parse(each.began) <= Date.parse(output.began));
+  if (run && owner !== run && Date.parse(output.began) < Date.parse(run.began)) {
+    return h('div.line', load('Refresh'), faint('No output of this run is available here. Read the page or the log of ', h('bdi', run.node), '.'));
+  }
   if (run && owner !== run) {
     const time = clock(output.began);
     return h('div.line', load('Refresh'),

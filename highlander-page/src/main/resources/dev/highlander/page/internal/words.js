@@ -8,7 +8,7 @@ const STATES = {
   silent: ['Silent', 'bad', 'The holder does not answer.'],
   paused: ['Paused', 'warn', 'Nothing runs until somebody resumes the key.'],
   wanted: ['No copy', 'bad', 'No node holds the key.'],
-  failing: ['Failing', 'bad', 'The daemon waits for its restart.'],
+  failing: ['Failing', 'bad', 'It has failed, and waits for its restart.'],
   ended: ['Ended', 'bad', 'No agent restarts the daemon.'],
   unfit: ['Unfit', 'bad', 'No machine can run the job.'],
   gone: ['Gone', 'plain', 'No node holds or wants the key.'],
@@ -88,9 +88,9 @@ function remarksOn(run) {
 
 function endOf(term) {
   if (!term.ended) return 'It has not ended.';
-  if (term.lost) return 'Its node crashed, hung or was cut off.';
-  if (term.reason) return `It ended in order: ${term.reason}.`;
-  return term.precision === 'exact' ? 'It ended in order.' : 'The cause of its end is not recorded.';
+  if (term.lost) return 'Its node crashed, hung or lost its connection.';
+  if (term.reason) return `Its node released the key: ${term.reason}.`;
+  return term.precision === 'exact' ? 'Its node released the key.' : 'The cause of its end is not recorded.';
 }
 
 // The time without a copy between two terms.

@@ -52,8 +52,11 @@ final class Browser implements AutoCloseable {
         assumeTrue(
                 program.isPresent(), "There is no chromedriver on the PATH (Debian's package chromium-driver has it).");
         ChromeOptions options = new ChromeOptions()
-                .addArguments("--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage")
+                .addArguments("--headless", "--disable-gpu", "--disable-dev-shm-usage")
                 .addArguments("--disable-background-networking", "--disable-component-update", "--disable-sync");
+        if (System.getProperty("user.name").equals("root")) {
+            options.addArguments("--no-sandbox"); // Chromium has none for root
+        }
         driver = new ChromeDriver(
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(program.orElseThrow().toFile())

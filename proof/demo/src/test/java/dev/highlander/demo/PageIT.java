@@ -96,6 +96,8 @@ class PageIT {
         open();
         browser.awaitText(".summary", "a person", "invoices: The last run failed: exit status 3.", "run the job now");
         browser.screenshot("overview");
+        browser.click("button[data-id=urgent]");
+        assertThat(browser.text(".keys .name a")).isEqualTo("invoices");
 
         browser.click(row("invoices") + " a.outcome");
         browser.awaitText(".runs", "Failed", "exit status 3", "Output needs the token.");
@@ -171,7 +173,7 @@ class PageIT {
 
         String holder = holderOf("poller");
         assertThat(pressTwice("Move: poller")).startsWith("Done");
-        browser.awaitText("[aria-label='Latest moves']", "poller " + holder, "It ended in order");
+        browser.awaitText("[aria-label='Latest moves']", "poller " + holder, "Its node released the key");
 
         assertThat(pressTwice("Drain: b")).startsWith("Done");
         browser.awaitText(".nodes [data-id=b]", "Drained", "It holds no key.");
@@ -280,8 +282,8 @@ class PageIT {
     @Order(LAST)
     void a_takeover_is_shown_live_with_its_gap_and_its_cause() throws Exception {
         browser.open(panel.address());
-        browser.run("sessionStorage.setItem('struck', 'yes'); location.reload()"); // or the panel would kill a node by
-        // itself
+        // Otherwise the panel would kill a node by itself.
+        browser.run("sessionStorage.setItem('struck', 'yes'); location.reload()");
         browser.awaitText("aside", "watch its keys move");
         browser.enterFrame();
         browser.awaitText(row("relay"), "Running");
@@ -295,10 +297,10 @@ class PageIT {
                 "[aria-label='Latest moves'] tr[data-id^=relay]",
                 "relay " + holder,
                 "up to ",
-                "Its node crashed, hung or was cut off.");
+                "Its node crashed, hung or lost its connection.");
         browser.awaitText(row("relay"), "Running");
         assertThat(holderOf("relay")).isNotEqualTo(holder);
-        browser.click(".choice button:nth-child(2)");
+        browser.click("[aria-label=Rows] button:nth-child(2)");
         browser.awaitText(".chart", "No node");
         browser.screenshot("takeover");
     }

@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.actuator;
 
 import dev.highlander.Highlander;
+import dev.highlander.page.internal.Document;
 import dev.highlander.page.internal.NodeSource;
 import dev.highlander.page.internal.Page;
 import dev.highlander.page.internal.Page.Reply;
@@ -48,7 +49,8 @@ public final class EndpointPage implements AutoCloseable {
     /** Returns empty if {@code path} is not one of the page's. */
     Optional<WebEndpointResponse<Object>> read(String path, @Nullable String name, @Nullable String job) {
         return switch (path) {
-            case "page", "page/", "page/index.html" -> Optional.of(response(Page.document(csrfHeader())));
+            case "page", "page/", "page/index.html" ->
+                Optional.of(response(Document.part(Optional.ofNullable(name), csrfHeader())));
             case "page/api/state" ->
                 Optional.of(response(page.state(Optional.ofNullable(name)).join()));
             case "page/api/output" -> Optional.of(response(page.output(name, job)));

@@ -31,8 +31,8 @@ public final class HighlanderWebExtension {
     }
 
     @ReadOperation
-    public WebEndpointResponse<Object> singleton(@Selector String key) {
-        return singleton(key, new String[0], null, null);
+    public WebEndpointResponse<Object> singleton(@Selector String key, @Nullable String name) {
+        return singleton(key, new String[0], name, null);
     }
 
     /** A singleton's key comes before a path of the page. {@code name} and {@code job} are for the page. */
