@@ -570,7 +570,7 @@ public final class Highlander implements AutoCloseable {
      */
     public List<JobStatus> history() throws InterruptedException {
         refuseIfClosed();
-        return History.read(locks, jobs()).jobsWithGapsLogged();
+        return History.read(locks, jobs(), Optional.empty()).jobsWithGapsLogged();
     }
 
     /** Runs {@code child} on one node at a time, under the key that is its id. */
@@ -652,7 +652,7 @@ public final class Highlander implements AutoCloseable {
     public Status status() throws InterruptedException {
         refuseIfClosed();
         Visitors.firstCondition(locks); // The first node creates the tables, and a peer has to open its port.
-        return StatusReader.read(locks);
+        return StatusReader.read(locks).status();
     }
 
     /**

@@ -39,6 +39,6 @@ public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills
     public static Status of(LockSettings settings) throws InterruptedException {
         Objects.requireNonNull(settings, "settings");
         LockService service = LockServices.of(Context.PLAIN).find(settings);
-        return StatusReader.read(service, service.keyDirectory(), false);
+        return StatusReader.read(service, service.keyDirectory(), false).status();
     }
 }

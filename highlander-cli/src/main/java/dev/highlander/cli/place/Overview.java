@@ -6,8 +6,10 @@ import dev.highlander.cli.report.JobFiles;
 import dev.highlander.cli.report.Listing;
 import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.internal.hint.Attendance;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.Sentences;
+import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.internal.hint.Survey;
 import dev.highlander.internal.job.History;
 import dev.highlander.job.JobStatus;
@@ -36,16 +38,18 @@ final class Overview {
 
     private final LockService service;
     private final KeyDirectory directory;
+    private final StatusReader reader;
     private final Status status;
     private final Optional<Key> only;
     private final List<String> gaps;
-    private final List<String> silent = new ArrayList<>();
+    private Optional<Attendance> polled = Optional.empty();
     private boolean storesRuns;
 
-    Overview(LockService service, KeyDirectory directory, Status status, Optional<Key> only) {
+    Overview(LockService service, KeyDirectory directory, StatusReader reader, Optional<Key> only) {
         this.service = service;
         this.directory = directory;
-        this.status = status;
+        this.reader = reader;
+        this.status = reader.status();
         this.only = only;
         this.gaps = new ArrayList<>(status.gaps());
     }
@@ -82,7 +86,7 @@ final class Overview {
         boolean asksFreely = !service.guardsTextsLikeNotes();
         try {
             if (asksFreely || history.filter(History::hasAgents).isPresent()) {
-                Survey survey = new Survey(directory, status.keys(), directory.roster(), Optional.empty());
+                Survey survey = reader.survey();
                 List<Listing> listings = service.visit((nodes, notes, patience) ->
                         listings(new Requester(nodes, notes, "", Node.here().name(), patience), survey));
                 files = JobFiles.of(listings, held(), only);
@@ -131,7 +135,8 @@ final class Overview {
                 .map(JobFiles.Agent::node)
                 .toList();
         Status whole = new Status(status.keys(), status.standstills(), look.gaps());
-        return new Source.Reading(whole, jobs, storesRuns, declared, silent, refusing);
+        return new Source.Reading(
+                whole, jobs, storesRuns, declared, polled.isPresent() ? polled.get() : reader.attendance(), refusing);
     }
 
     /** A job has no record until an agent has held its key. */
@@ -147,8 +152,10 @@ final class Overview {
             Requester.Poll poll = requester.poll(List.of(Listing.question(call)), survey, Optional.empty());
             Listing.Answers answers = Listing.answersTo(call, poll.texts());
             if (answers.isWhole() || calls == MOST_CALLS) {
-                silent.addAll(poll.silent());
+                List<String> silent = new ArrayList<>(poll.nodes().silent());
                 answers.listings().forEach(listing -> silent.remove(listing.node()));
+                polled = Optional.of(new Attendance(
+                        poll.nodes().living(), silent, poll.nodes().hindered()));
                 Sentences.silence(silent).ifPresent(this::add);
                 if (!answers.isWhole()) {
                     add("The jobs of an agent have arrived only in part, and are left out. Ask again.");

@@ -2,7 +2,6 @@ package dev.highlander.cli.place;
 
 import dev.highlander.Receipt;
 import dev.highlander.Request;
-import dev.highlander.Status;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
@@ -171,7 +170,7 @@ public final class Place {
         return ask(() -> KeyList.read(directory(), false));
     }
 
-    private Status status(boolean quickly) {
+    private StatusReader status(boolean quickly) {
         return ask(() -> StatusReader.read(service, directory(), quickly));
     }
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -198,5 +199,21 @@ class AgentsPageTest extends Agents {
                         "--control",
                         directory.resolve("jobs.yaml").toString()))
                 .contains("--http is not given");
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_member_that_the_cluster_refuses_is_shown_on_the_page_of_another() throws Exception {
+        String first = "127.0.0.1:" + Ports.take();
+        String second = "127.0.0.1:" + Ports.take();
+        String url = "cluster://page?detection=patient&peers=" + first + "," + second + "&bind=";
+        use(url + first, "8s");
+        agentWithPage();
+        use(url + second, "9s");
+        agent("b");
+
+        await().atMost(2, TimeUnit.MINUTES)
+                .untilAsserted(() -> assertThat(send("GET /api/state", ""))
+                        .contains("b can get no key.", "LEASE_DIFFERS", "{\"name\":\"b\",\"state\":\"refused\"}"));
     }
 }

@@ -200,9 +200,8 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
      * The result of {@link #poll}.
      *
      * @param texts all texts that arrived meanwhile, the oldest first
-     * @param silent the living nodes that did not answer
      */
-    public record Poll(List<String> texts, List<String> silent) {}
+    public record Poll(List<String> texts, Attendance nodes) {}
 
     /**
      * Sends each of {@code questions} as a text, and then calls the roll. A node that answers questions at once has done so when it
@@ -228,7 +227,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
             if (answers.cutOff()) {
                 throw new LocksUnavailableException(Sentences.CUT_OFF, null);
             }
-            return new Poll(List.copyOf(heard), survey.silent(answers, self));
+            return new Poll(List.copyOf(heard), survey.attendance(answers, self));
         } finally {
             subscription.close();
         }

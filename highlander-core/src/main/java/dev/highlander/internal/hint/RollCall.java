@@ -159,7 +159,7 @@ final class RollCall implements RequestMachine<String, RollCall.Answers> {
                 note(here, now);
             } else if (message instanceof Obeys old && isAnswer(old)) {
                 Stand stand = old.busy() ? Stand.BUSY : Stand.STILL;
-                note(new Here("", old.id(), old.node(), "", 0, stand, "", List.of()), now);
+                note(new Here("", old.id(), old.node(), "", 0, stand, "", List.of(), ""), now);
             } else if (message instanceof Present present) {
                 standstills.add(present.what());
             }
@@ -203,7 +203,8 @@ final class RollCall implements RequestMachine<String, RollCall.Answers> {
                 was.version(),
                 Stand.STILL,
                 was.trouble(),
-                was.drains());
+                was.drains(),
+                was.hindrance());
     }
 
     private boolean haveAnswered(List<String> nodes) {

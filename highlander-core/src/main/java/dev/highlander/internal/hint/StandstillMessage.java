@@ -99,6 +99,7 @@ public sealed interface StandstillMessage {
      * @param version the highest version that the node knows
      * @param trouble a sentence that says why the node may not obey; or empty
      * @param drains the names under which the node is drained
+     * @param hindrance says why the lock service grants the node no key, with the remedy; or is empty
      */
     record Here(
             String call,
@@ -108,10 +109,11 @@ public sealed interface StandstillMessage {
             long version,
             Stand stand,
             String trouble,
-            List<String> drains)
+            List<String> drains,
+            String hindrance)
             implements StandstillMessage {
         public Here {
-            List.of(node, machine, trouble).forEach(MessageCodec::check);
+            List.of(node, machine, trouble, hindrance).forEach(MessageCodec::check);
             drains.forEach(MessageCodec::check);
         }
     }
@@ -146,6 +148,9 @@ public sealed interface StandstillMessage {
                     here.call, here.id, here.node, here.machine, Long.toString(here.version), word(here.stand)));
             words.addAll(List.of(here.trouble, Integer.toString(here.drains.size())));
             words.addAll(here.drains);
+            if (!here.hindrance.isEmpty()) {
+                words.add(here.hindrance);
+            }
             return MessageCodec.message("here", words.toArray(String[]::new));
         }
         return MessageCodec.message("standstills");
@@ -181,18 +186,23 @@ public sealed interface StandstillMessage {
                 new Roll(
                         words[1],
                         words[2].equals("all") ? Optional.empty() : Optional.of(new Subject(kind(words[2]), words[3])));
-            case "here" ->
-                new Here(
-                        words[1],
-                        words[2],
-                        words[3],
-                        words[4],
-                        Long.parseLong(words[5]),
-                        Stand.valueOf(words[6].toUpperCase(Locale.ROOT)),
-                        words[7],
-                        List.of(words).subList(9, 9 + Integer.parseInt(words[8])));
+            case "here" -> here(words);
             default -> null;
         };
+    }
+
+    private static Here here(String[] words) {
+        int afterDrains = 9 + Integer.parseInt(words[8]);
+        return new Here(
+                words[1],
+                words[2],
+                words[3],
+                words[4],
+                Long.parseLong(words[5]),
+                Stand.valueOf(words[6].toUpperCase(Locale.ROOT)),
+                words[7],
+                List.of(words).subList(9, afterDrains),
+                words.length > afterDrains ? words[afterDrains] : "");
     }
 
     private static Standstill standstill(String[] words) {

@@ -254,6 +254,10 @@ public final class StandstillRunner {
                 .map(Standstill::name)
                 .toList();
         boolean refuses = roll.subject().flatMap(known::of).isPresent() && stand == Stand.FREE;
+        Condition condition = locks.condition();
+        String hindrance = condition.isReached()
+                ? ""
+                : condition.problem().map(Object::toString).orElse("");
         synchronized (this) {
             String trouble = machine.trouble().isEmpty() && refuses ? ONLY_STORED : machine.trouble();
             return new Here(
@@ -264,7 +268,8 @@ public final class StandstillRunner {
                     machine.highestVersion(),
                     stand,
                     MessageCodec.fitted(trouble),
-                    drains);
+                    drains,
+                    trouble.isEmpty() ? MessageCodec.fitted(hindrance) : ""); // a text has room for one sentence
         }
     }
 

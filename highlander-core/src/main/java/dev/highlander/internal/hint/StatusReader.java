@@ -24,13 +24,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Reads one status. A part that can't be read becomes a gap, so that the other parts are still shown. */
+/** Holds one reading of the status, with its survey and roll call. A part that can't be read becomes a gap, so that the other parts are still shown. */
 public final class StatusReader {
     private final KeyDirectory directory;
     private final List<Entry> keys;
     private final Map<String, Standstill> standstills = new HashMap<>();
     private final List<String> gaps = new ArrayList<>();
+    private @Nullable Survey survey;
+    private @Nullable Attendance attendance;
 
     private interface Call<T> {
         T call() throws InterruptedException;
@@ -46,23 +49,23 @@ public final class StatusReader {
      *
      * @param quickly whether the caller polls, and so prefers a {@linkplain KeyDirectory#glance glance}
      */
-    public static Status read(LockService service, KeyDirectory directory, boolean quickly)
+    public static StatusReader read(LockService service, KeyDirectory directory, boolean quickly)
             throws InterruptedException {
         StatusReader reader = new StatusReader(directory, quickly);
         if (!reader.readStore(service::notes) || !service.guardsTextsLikeNotes()) {
             reader.askNodes(() -> service.visit((nodes, notes, patience) ->
                     reader.callRoll(new Requester(nodes, notes, "", Node.here().name(), patience))));
         }
-        return reader.status();
+        return reader;
     }
 
     /** Reads the status for a node. */
-    public static Status read(Locks locks) throws InterruptedException {
+    public static StatusReader read(Locks locks) throws InterruptedException {
         StatusReader reader = new StatusReader(Visitors.keyDirectory(locks), false);
         Optional<RecordStore> store = locks.notes().map(RecordStore::new);
         reader.readStore(() -> store.isPresent() ? store.get().read() : Optional.empty());
         reader.askNodes(() -> reader.callRoll(Requester.of(locks, "")));
-        return reader.status();
+        return reader;
     }
 
     /** Returns false if the lock service has no place for notes. */
@@ -96,13 +99,14 @@ public final class StatusReader {
     }
 
     private Answers callRoll(Requester requester) throws InterruptedException {
-        Survey survey = new Survey(directory, keys, directory.roster(), Optional.empty());
+        Survey survey = survey();
         Answers answers = question(requester, survey);
         if (answers.cutOff()) {
             throw new LocksUnavailableException(Sentences.CUT_OFF, null);
         }
-        List<String> silent = survey.silent(answers, requester.self());
-        Sentences.silence(silent).ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
+        attendance = survey.attendance(answers, requester.self());
+        Sentences.silence(attendance.silent())
+                .ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
         gaps.addAll(Sentences.troubles(answers.nodes()));
         answers.standstills().stream()
                 .filter(what -> !what.lasting())
@@ -120,7 +124,20 @@ public final class StatusReader {
         return requester.call(Optional.empty(), question, survey, List.of(), false);
     }
 
-    private Status status() {
+    /** Asks the lock service for its roster, unless this reading has done so. */
+    public Survey survey() throws InterruptedException {
+        if (survey == null) {
+            survey = new Survey(directory, keys, directory.roster(), Optional.empty());
+        }
+        return survey;
+    }
+
+    /** Names no silent or hindered node if this reading has called no roll. */
+    public Attendance attendance() throws InterruptedException {
+        return attendance == null ? new Attendance(survey().living(), List.of(), Map.of()) : attendance;
+    }
+
+    public Status status() {
         return new Status(keys, new KnownStandstills(standstills, Set.of()).all(), gaps);
     }
 

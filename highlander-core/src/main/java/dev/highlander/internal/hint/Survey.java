@@ -10,8 +10,10 @@ import dev.highlander.lock.KeyDirectory.Roster;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -112,6 +114,19 @@ public record Survey(KeyDirectory directory, List<Entry> keys, Roster roster, Op
         return living().stream()
                 .filter(node -> !node.equals(self) && !answers.names().contains(node))
                 .toList();
+    }
+
+    Attendance attendance(RollCall.Answers answers, String self) {
+        Map<String, String> hindered = new TreeMap<>();
+        answers.nodes().stream()
+                .filter(node -> !node.hindrance().isEmpty())
+                .forEach(node -> hindered.put(node.node(), node.hindrance()));
+        return new Attendance(
+                Stream.concat(living().stream(), answers.names().stream())
+                        .distinct()
+                        .toList(),
+                silent(answers, self),
+                hindered);
     }
 
     static Stream<String> claimants(Entry entry) {

@@ -71,10 +71,10 @@ public record History(
     }
 
     /** Reads for a node. {@code own} are the jobs that it has open; it knows more of them than their records say. */
-    public static History read(Locks locks, List<JobStatus> own) throws InterruptedException {
+    public static History read(Locks locks, List<JobStatus> own, Optional<Survey> known) throws InterruptedException {
         Visitors.firstCondition(locks);
         Reader reader = new Reader(RecordAccess.of(locks));
-        reader.askNodes(() -> reader.poll(Requester.of(locks, ""), Survey.of(locks)));
+        reader.askNodes(() -> reader.poll(Requester.of(locks, ""), known.isPresent() ? known.get() : Survey.of(locks)));
         reader.known.own(own);
         return reader.history(locks.time());
     }
@@ -176,7 +176,7 @@ public record History(
                     requester,
                     survey);
             offers.forEach(offer -> known.offered(offer, unstored.map(Problem::toString)));
-            return list.silent();
+            return list.nodes().silent();
         }
 
         /** Asks for the records in {@code missing}, and gives up when a whole batch stays unanswered twice. */

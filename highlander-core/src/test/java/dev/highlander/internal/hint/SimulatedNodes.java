@@ -260,8 +260,8 @@ final class SimulatedNodes {
                 load(load.number());
             } else if (((Action.Answer) action).question() instanceof Roll roll) {
                 String trouble = machine.trouble();
-                Here here =
-                        new Here(roll.call(), id, name, name, machine.highestVersion(), Stand.FREE, trouble, List.of());
+                Here here = new Here(
+                        roll.call(), id, name, name, machine.highestVersion(), Stand.FREE, trouble, List.of(), "");
                 watcher.beforeAnswer(this, roll, here);
                 say(StandstillMessage.write(here));
             } else if (((Action.Answer) action).question() instanceof Standstills) {

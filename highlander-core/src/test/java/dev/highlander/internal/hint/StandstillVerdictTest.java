@@ -37,7 +37,7 @@ class StandstillVerdictTest {
     }
 
     private static Here here(String node, Stand stand, String... drains) {
-        return new Here("call", node, node, Survey.machineOf(node), 0, stand, "", List.of(drains));
+        return new Here("call", node, node, Survey.machineOf(node), 0, stand, "", List.of(drains), "");
     }
 
     private Answers answers(Here... nodes) {
@@ -90,7 +90,7 @@ class StandstillVerdictTest {
 
     @Test
     void a_node_whose_own_name_has_a_port_does_not_go_by_its_host() {
-        Here named = new Here("call", "1", WEB, WEB, 0, Stand.APART, "", List.of());
+        Here named = new Here("call", "1", WEB, WEB, 0, Stand.APART, "", List.of(), "");
 
         assertThat(inquiry(Request.drain("web-1"), named).isKnown()).isFalse();
     }
@@ -144,7 +144,7 @@ class StandstillVerdictTest {
 
     @Test
     void a_node_that_does_not_obey_fails_the_request_with_its_reason() {
-        Here blind = new Here("call", "1", WEB, "web-1", 0, Stand.STILL, "Grant it.", List.of());
+        Here blind = new Here("call", "1", WEB, "web-1", 0, Stand.STILL, "Grant it.", List.of(), "");
 
         Receipt receipt = new StandstillVerdict(inquiry(Request.resume(RELAY)), answers(blind), BOTH, true).receipt();
 

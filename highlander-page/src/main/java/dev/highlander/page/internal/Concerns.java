@@ -70,6 +70,10 @@ final class Concerns {
                         level, what + problem.what(), problem.remedy() + " [" + problem.code() + "]", List.of()));
     }
 
+    void hindered(String node, String why) {
+        note(Level.PROBLEM, node + " can get no key.", why);
+    }
+
     void refusedFile(String agent) {
         note(
                 Level.PROBLEM,

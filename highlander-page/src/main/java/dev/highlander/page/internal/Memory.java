@@ -1,6 +1,7 @@
 package dev.highlander.page.internal;
 
 import dev.highlander.Standstill;
+import dev.highlander.internal.hint.Attendance;
 import dev.highlander.internal.hint.Survey;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
@@ -60,15 +61,10 @@ final class Memory {
      * All that was read at one time.
      *
      * @param terms the recorded terms, which were read first; empty if the lock service has none
-     * @param connected the nodes that the lock service knows to be connected
-     * @param gaps says why the terms or the connected nodes are missing
+     * @param gaps says why the terms are missing
      */
     record Facts(
-            Reading reading,
-            Optional<List<Recorded>> terms,
-            List<String> connected,
-            List<String> gaps,
-            BiPredicate<Key, Key> isListedAs) {}
+            Reading reading, Optional<List<Recorded>> terms, List<String> gaps, BiPredicate<Key, Key> isListedAs) {}
 
     /** The node that serves the page. */
     record Own(String node, Condition condition) {}
@@ -102,6 +98,11 @@ final class Memory {
                     entries.getOrDefault(key, List.of()),
                     declared.getOrDefault(key, PLAIN).findings());
         }
+        reading.nodes().hindered().forEach((node, why) -> {
+            if (own.filter(self -> self.node.equals(node)).isEmpty()) {
+                concerns.hindered(node, why);
+            }
+        });
         reading.refusing().forEach(concerns::refusedFile);
         Stream.concat(reading.status().gaps().stream(), facts.gaps.stream()).forEach(concerns::gap);
         Past past = new Past(facts.terms.isPresent(), reading.storesRuns(), since, false);
@@ -135,7 +136,7 @@ final class Memory {
             boolean isSilent = entry.state() == KeyDirectory.State.HELD
                     && entry.holder()
                             .map(Holder::node)
-                            .filter(facts.reading.silent()::contains)
+                            .filter(facts.reading.nodes().silent()::contains)
                             .isPresent();
             entries.computeIfAbsent(key.normal(), any -> new ArrayList<>())
                     .add(new Entry(
@@ -246,7 +247,10 @@ final class Memory {
 
     private List<NodeView> nodes(Facts facts, Map<Key, List<Entry>> entries, Instant now) {
         Map<String, Presence> present = new HashMap<>();
-        facts.connected.forEach(node -> present.put(node, Presence.UP));
+        Attendance attendance = facts.reading.nodes();
+        attendance.living().forEach(node -> present.put(node, Presence.UP));
+        attendance.silent().forEach(node -> present.put(node, Presence.SILENT));
+        attendance.hindered().keySet().forEach(node -> present.put(node, Presence.REFUSED));
         for (Entry entry : entries.values().stream().flatMap(List::stream).toList()) {
             entry.waiting().orElse(List.of()).forEach(node -> present.putIfAbsent(node, Presence.UP));
             entry.holder().ifPresent(holder -> {

@@ -7,6 +7,7 @@ import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.Status;
 import dev.highlander.Transition;
+import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.internal.job.History;
 import dev.highlander.internal.job.LastOutput;
 import dev.highlander.internal.singleton.OpenSingleton;
@@ -15,8 +16,6 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
-import dev.highlander.page.internal.Source.Declared;
-import dev.highlander.page.internal.Source.Reading;
 import dev.highlander.spi.OutputStore;
 import dev.highlander.spi.Visitors;
 import java.util.ArrayList;
@@ -34,16 +33,19 @@ public record NodeSource(Highlander highlander) implements Source {
 
     @Override
     public Reading read() throws InterruptedException {
-        Status status = highlander.status();
+        Visitors.firstCondition(highlander.locks());
+        StatusReader reader = StatusReader.read(highlander.locks());
+        Status status = reader.status();
         List<String> gaps = new ArrayList<>(status.gaps());
         List<JobStatus> jobs = highlander.jobs();
         boolean stored = jobs.stream().anyMatch(JobStatus::stored);
-        List<String> silent = List.of();
+
         try {
-            History history = History.read(highlander.locks(), jobs).only(Optional.empty(), Optional.empty());
+            History history = History.read(highlander.locks(), jobs, Optional.of(reader.survey()))
+                    .only(Optional.empty(), Optional.empty());
             jobs = history.jobs();
             stored = history.stored();
-            silent = history.silent();
+
             history.gaps().stream()
                     .filter(gap -> status.gaps().stream().noneMatch(known -> known.startsWith(gap)))
                     .forEach(gaps::add);
@@ -53,7 +55,12 @@ public record NodeSource(Highlander highlander) implements Source {
         Map<Key, Declared> declared = new HashMap<>();
         highlander.singletons().forEach(own -> declared.put(own.key(), declared(own)));
         return new Reading(
-                new Status(status.keys(), status.standstills(), gaps), jobs, stored, declared, silent, List.of());
+                new Status(status.keys(), status.standstills(), gaps),
+                jobs,
+                stored,
+                declared,
+                reader.attendance(),
+                List.of());
     }
 
     /** A child that fails at once is gone before a reading sees it, so only its own node knows. */

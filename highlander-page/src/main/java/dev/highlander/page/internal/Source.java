@@ -3,6 +3,7 @@ package dev.highlander.page.internal;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Status;
+import dev.highlander.internal.hint.Attendance;
 import dev.highlander.internal.job.LastOutput;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
@@ -35,7 +36,6 @@ public interface Source {
      *
      * @param storesRuns whether the lock service stores the records of jobs
      * @param declared the keys that should run
-     * @param silent the nodes that have not answered a roll call
      * @param refusing the agents that have refused their job files
      */
     record Reading(
@@ -43,7 +43,7 @@ public interface Source {
             List<JobStatus> jobs,
             boolean storesRuns,
             Map<Key, Declared> declared,
-            List<String> silent,
+            Attendance nodes,
             List<String> refusing) {}
 
     /**

@@ -100,8 +100,7 @@ final class Watch implements AutoCloseable {
             }
             Instant at = Instant.now();
             Reading reading = source.read();
-            List<String> connected = directory.roster().connected().orElse(List.of());
-            return memory.add(new Memory.Facts(reading, terms, connected, gaps, directory::isListedAs), own(), at);
+            return memory.add(new Memory.Facts(reading, terms, gaps, directory::isListedAs), own(), at);
         } catch (LocksUnavailableException | UnsupportedOperationException e) {
             return memory.failed(String.valueOf(e.getMessage()), own());
         } catch (RuntimeException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Standstill;
 import dev.highlander.Status;
+import dev.highlander.internal.hint.Attendance;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -110,9 +111,14 @@ class MemoryTest {
 
     private Picture read(long second, Entry... entries) {
         Reading reading = new Reading(
-                new Status(List.of(entries), standstills, List.of()), jobs, true, declared, silent, List.of());
+                new Status(List.of(entries), standstills, List.of()),
+                jobs,
+                true,
+                declared,
+                new Attendance(List.of(), silent, Map.of()),
+                List.of());
         BiPredicate<Key, Key> isListedAs = (key, listed) -> key.equals(RELAY) && listed.equals(Key.number(77));
-        return memory.add(new Memory.Facts(reading, ledger, List.of(), List.of(), isListedAs), own, at(second));
+        return memory.add(new Memory.Facts(reading, ledger, List.of(), isListedAs), own, at(second));
     }
 
     private static KeyView key(Picture picture) {

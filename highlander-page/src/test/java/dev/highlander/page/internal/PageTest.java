@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Status;
+import dev.highlander.internal.hint.Attendance;
 import dev.highlander.internal.job.LastOutput;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
@@ -59,7 +60,8 @@ class PageTest {
             fail();
             Holder holder = new Holder("a", Optional.of(ODD), OptionalLong.of(Long.MAX_VALUE), Optional.empty());
             Status status = new Status(List.of(Entry.held(Key.of("relay"), holder)), List.of(), List.of());
-            return new Reading(status, List.of(), false, Map.of(), List.of(), List.of());
+            return new Reading(
+                    status, List.of(), false, Map.of(), new Attendance(List.of("a"), List.of(), Map.of()), List.of());
         }
 
         @Override
