@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The Leases of one namespace of Kubernetes, as a lock service. */
 final class KubernetesService extends StoreService {
@@ -30,6 +31,8 @@ final class KubernetesService extends StoreService {
     private final Access access;
     /** The names of other electors' Leases, by the normal form of their keys. */
     private final Map<String, String> shared;
+
+    private @Nullable ApiClient clientOfVisits; // guarded by this
 
     private KubernetesService(Namespace namespace, Listen listen, Access access, Map<String, String> shared) {
         super(namespace, listen, access.server());
@@ -59,6 +62,15 @@ final class KubernetesService extends StoreService {
     @Override
     protected Store store(Duration limit) {
         return new LeaseStore(access, limit);
+    }
+
+    /** Visits share a client, which ends when this service is garbage. Before Java 21, each new one would leave its threads behind. */
+    @Override
+    protected synchronized Store storeOfVisit(Duration limit) {
+        if (clientOfVisits == null) {
+            clientOfVisits = new ApiClient(access, limit);
+        }
+        return new LeaseStore(access, clientOfVisits, false);
     }
 
     @Override

@@ -20,6 +20,7 @@ final class LeaseStore implements Store {
 
     private final Access access;
     private final ApiClient api;
+    private final boolean ownsClient;
     private final String leases;
     private final AtomicLong writes = new AtomicLong();
     private final AtomicLong events = new AtomicLong();
@@ -27,8 +28,13 @@ final class LeaseStore implements Store {
     private volatile Optional<Problem> warning = Optional.empty();
 
     LeaseStore(Access access, Duration limit) {
+        this(access, new ApiClient(access, limit), true);
+    }
+
+    LeaseStore(Access access, ApiClient api, boolean ownsClient) {
         this.access = access;
-        this.api = new ApiClient(access, limit);
+        this.api = api;
+        this.ownsClient = ownsClient;
         this.leases = "/apis/coordination.k8s.io/v1/namespaces/" + access.namespace() + "/leases";
     }
 
@@ -168,6 +174,8 @@ final class LeaseStore implements Store {
 
     @Override
     public void close() {
-        api.close();
+        if (ownsClient) {
+            api.close();
+        }
     }
 }

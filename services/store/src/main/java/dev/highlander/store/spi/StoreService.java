@@ -51,6 +51,11 @@ public abstract class StoreService implements LockService {
     /** Returns a store at once, without connecting. Each of its requests must end within {@code limit}. */
     protected abstract Store store(Duration limit);
 
+    /** Returns the store for one visit. The page visits several times a second, so override this if a new store is expensive. */
+    protected Store storeOfVisit(Duration limit) {
+        return store(limit);
+    }
+
     /**
      * Names the record that {@code key} shares with an elector of another library. The holder then renews that record with each
      * heartbeat. Empty by default.
@@ -77,7 +82,7 @@ public abstract class StoreService implements LockService {
 
     private Locks open(Node node, Lease lease, boolean isVisitor) {
         Guarantee guarantee = guarantee(lease);
-        Store store = store(isVisitor ? VISITOR_LIMIT : Duration.ofNanos(lease.replyLimit()));
+        Store store = isVisitor ? storeOfVisit(VISITOR_LIMIT) : store(Duration.ofNanos(lease.replyLimit()));
         Identity identity = new Identity(node.name(), namespace, isVisitor);
         Site site = new Site(toString(), server, isVisitor ? Listen.OFF : listen);
         return new StoreLocks(store, node, identity, guarantee, this::sharedName, time(), site);
@@ -113,7 +118,7 @@ public abstract class StoreService implements LockService {
     }
 
     private <T> T visiting(Function<Store, T> work) {
-        try (Store store = store(VISITOR_LIMIT)) {
+        try (Store store = storeOfVisit(VISITOR_LIMIT)) {
             return work.apply(store);
         }
     }
