@@ -115,7 +115,7 @@ final class Problems {
         return new Problem(
                 "ALONE",
                 "This node finds no other node by " + peers
-                        + ". It is a cluster of its own, and without a quorum it runs what it claims.",
+                        + ". It is a cluster of its own, and runs what it claims unless a quorum is set.",
                 "Start the others, or check that they listen there with the same cluster name and secret. This node keeps"
                         + " searching.");
     }
