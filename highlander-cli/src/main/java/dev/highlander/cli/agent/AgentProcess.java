@@ -90,7 +90,7 @@ public final class AgentProcess {
         AgentPage page = new AgentPage(agent, parts);
         if (metrics != null) {
             page.addTo(metrics);
-            serve(port.orElseThrow(), page, metrics);
+            serve(port.orElseThrow(), highlander, page, metrics);
         }
         if (!how.storedRequestsOnly()) {
             var unused = locks.messages()
@@ -115,8 +115,8 @@ public final class AgentProcess {
         return status;
     }
 
-    private void serve(Port port, AgentPage state, MetricsPage metrics) {
-        PlaceSource source = new PlaceSource(parts.place().copy(), outputs, Optional.of(parts.locks()));
+    private void serve(Port port, Highlander highlander, AgentPage state, MetricsPage metrics) {
+        PlaceSource source = new PlaceSource(parts.place().copy(), outputs, Optional.of(highlander));
         Page page = port.access.page(source, parts.namespace(), Page.LINGER_OF_NODE);
         port.server.add(port.access.routes(page, port.server));
         port.server.show(state, metrics);

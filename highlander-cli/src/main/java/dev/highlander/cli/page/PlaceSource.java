@@ -1,5 +1,6 @@
 package dev.highlander.cli.page;
 
+import dev.highlander.Highlander;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.cli.input.FailedException;
@@ -16,11 +17,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads the lock service as {@code highlander status} does. It never uses the connection that holds an agent's keys.
+ * Reads the lock service as {@code highlander status} does. A reading never uses the connection that holds an agent's keys.
  *
  * @param folder has the output of this machine's jobs
+ * @param agent the agent that serves the page, if there is one
  */
-public record PlaceSource(Place place, OutputStore folder, Optional<Locks> own) implements Source {
+public record PlaceSource(Place place, OutputStore folder, Optional<Highlander> agent) implements Source {
     @Override
     public KeyDirectory directory() {
         return ask(place::directory);
@@ -32,7 +34,16 @@ public record PlaceSource(Place place, OutputStore folder, Optional<Locks> own) 
     }
 
     @Override
-    public Receipt request(Request request) {
+    public Optional<Locks> own() {
+        return agent.map(Highlander::locks);
+    }
+
+    /** An agent may start its own jobs, even where a visitor has no way to prove that right. */
+    @Override
+    public Receipt request(Request request) throws InterruptedException {
+        if (agent.isPresent() && request.action() == Request.Action.RUN_NOW) {
+            return agent.get().request(request);
+        }
         return ask(
                 () -> place.copy().request(request, "the page on " + Node.here().lastingName(), false));
     }
