@@ -52,10 +52,8 @@ class PageCostIT {
             }
             browser.awaitText(".summary", "1,000 jobs");
             browser.screenshot("thousand-jobs");
-            browser.open(stage.page("a"));
-            String cold = browser.run(USABLE);
             browser.open(URI.create("about:blank"));
-            System.out.printf("usable after %s ms; the first viewer of an agent after %s ms%n", loads, cold);
+            System.out.printf("usable after %s ms%n", loads);
 
             stage.awaitCalm(JOBS);
             long one = sessions(stage, 1);
@@ -63,6 +61,12 @@ class PageCostIT {
             System.out.printf(
                     "sessions in %d s: %d with one viewer, %d with twenty%n", COUNTED.toSeconds(), one, twenty);
             assertThat(twenty).isPositive().isLessThan(one * 3 / 2);
+
+            // This comes last, because an agent goes on reading after its viewer has left.
+            for (String node : stage.nodes()) {
+                browser.open(stage.page(node));
+                System.out.printf("the first viewer of agent %s: usable after %s ms%n", node, browser.run(USABLE));
+            }
         }
     }
 
