@@ -7,6 +7,7 @@ import dev.highlander.cli.report.Listing;
 import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.internal.hint.Attendance;
+import dev.highlander.internal.hint.ClaimsMessage;
 import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.Sentences;
 import dev.highlander.internal.hint.StatusReader;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads all that {@code highlander status} shows. A part that can't be read becomes a gap, so that the other parts are still shown. */
 final class Overview {
@@ -43,6 +45,7 @@ final class Overview {
     private final Optional<Key> only;
     private final List<String> gaps;
     private Optional<Attendance> polled = Optional.empty();
+    private List<ClaimsMessage> claims = List.of();
     private boolean storesRuns;
 
     Overview(LockService service, KeyDirectory directory, StatusReader reader, Optional<Key> only) {
@@ -76,6 +79,11 @@ final class Overview {
 
     /** Adds the jobs and the agents. Where asking the nodes takes seconds and a right to write, they are asked only if agents exist. */
     Look all() throws InterruptedException {
+        return all(List.of());
+    }
+
+    /** With {@code further} questions, the nodes are always asked. */
+    private Look all(List<String> further) throws InterruptedException {
         Optional<History> history = Optional.empty();
         JobFiles files = JobFiles.NONE;
         try {
@@ -85,10 +93,12 @@ final class Overview {
         }
         boolean asksFreely = !service.guardsTextsLikeNotes();
         try {
-            if (asksFreely || history.filter(History::hasAgents).isPresent()) {
+            if (asksFreely
+                    || !further.isEmpty()
+                    || history.filter(History::hasAgents).isPresent()) {
                 Survey survey = reader.survey();
                 List<Listing> listings = service.visit((nodes, notes, patience) ->
-                        listings(new Requester(nodes, notes, "", Node.here().name(), patience), survey));
+                        listings(new Requester(nodes, notes, "", Node.here().name(), patience), survey, further));
                 files = JobFiles.of(listings, held(), only);
                 if (listings.isEmpty()
                         && held().isEmpty()
@@ -115,7 +125,7 @@ final class Overview {
     }
 
     Source.Reading reading() throws InterruptedException {
-        Look look = all();
+        Look look = all(List.of(ClaimsMessage.QUESTION));
         Map<Key, Source.Declared> declared = new HashMap<>();
         List<JobStatus> jobs = new ArrayList<>(look.jobs());
         Set<Key> recorded = jobs.stream().map(job -> job.key().normal()).collect(Collectors.toSet());
@@ -136,7 +146,13 @@ final class Overview {
                 .toList();
         Status whole = new Status(status.keys(), status.standstills(), look.gaps());
         return new Source.Reading(
-                whole, jobs, storesRuns, declared, polled.isPresent() ? polled.get() : reader.attendance(), refusing);
+                whole,
+                jobs,
+                storesRuns,
+                declared,
+                polled.isPresent() ? polled.get() : reader.attendance(),
+                claims,
+                refusing);
     }
 
     /** A job has no record until an agent has held its key. */
@@ -146,16 +162,20 @@ final class Overview {
                 key, key.toString(), schedule, none, none, none, false, false, Optional.empty(), List.of(), Map.of());
     }
 
-    private List<Listing> listings(Requester requester, Survey survey) throws InterruptedException {
+    private List<Listing> listings(Requester requester, Survey survey, List<String> further)
+            throws InterruptedException {
         for (int calls = 1; ; calls++) {
             String call = UUID.randomUUID().toString();
-            Requester.Poll poll = requester.poll(List.of(Listing.question(call)), survey, Optional.empty());
+            List<String> questions = Stream.concat(Stream.of(Listing.question(call)), further.stream())
+                    .toList();
+            Requester.Poll poll = requester.poll(questions, survey, Optional.empty());
             Listing.Answers answers = Listing.answersTo(call, poll.texts());
             if (answers.isWhole() || calls == MOST_CALLS) {
                 List<String> silent = new ArrayList<>(poll.nodes().silent());
                 answers.listings().forEach(listing -> silent.remove(listing.node()));
                 polled = Optional.of(new Attendance(
                         poll.nodes().living(), silent, poll.nodes().hindered()));
+                claims = ClaimsMessage.in(poll.texts());
                 Sentences.silence(silent).ifPresent(this::add);
                 if (!answers.isWhole()) {
                     add("The jobs of an agent have arrived only in part, and are left out. Ask again.");

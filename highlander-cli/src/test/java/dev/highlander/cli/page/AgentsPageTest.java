@@ -216,4 +216,21 @@ class AgentsPageTest extends Agents {
                 .untilAsserted(() -> assertThat(send("GET /api/state", ""))
                         .contains("b can get no key.", "LEASE_DIFFERS", "{\"name\":\"b\",\"state\":\"refused\"}"));
     }
+
+    @Test
+    @Tag("thorough")
+    void keys_that_the_lock_service_does_not_list_are_shown_without_any_agent() throws Exception {
+        highlander("run", "--node", "a", "--key", "loop", "--restart", "always", "--", "false");
+        highlander("run", "--node", "b", "--key", "relay", "--", "sleep", "600").awaitErr("running sleep");
+        askHere("drain", "b");
+        port = Ports.take();
+        highlander("page", "--http", "" + port).awaitOut("The page is at");
+
+        await().atMost(2, TimeUnit.MINUTES)
+                .untilAsserted(() -> assertThat(send("GET /api/state", ""))
+                        .contains(
+                                "On a, it has failed in the last 5 minutes: exit status 1.",
+                                "\"key\":\"relay\",\"state\":\"wanted\"",
+                                "or undrain b."));
+    }
 }

@@ -35,6 +35,9 @@ public interface LocalSingleton {
     /** A sentence that says why this standby does not claim its key now; empty if it does. */
     Optional<String> hindrance();
 
+    /** Says what is wrong with the child, in words that can follow "On this node,". Other nodes hear it, so it has no secrets. */
+    Optional<String> trouble();
+
     /** Whether this singleton ignores requests that the lock service has not stored. */
     boolean obeysOnlyStored();
 

@@ -1,5 +1,6 @@
 package dev.highlander.internal.hint;
 
+import dev.highlander.internal.hint.ClaimsMessage.Claim;
 import dev.highlander.internal.hint.MoveMessage.Contenders;
 import dev.highlander.internal.hint.MoveMessage.Contends;
 import dev.highlander.internal.hint.MoveMessage.Leave;
@@ -21,7 +22,9 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Answers a {@link MoveMachine}, and leaves a key to others on its request. No request can start a child or keep a key. */
+/**
+ * Says how this node relates to its keys, and leaves a key to others for a {@link MoveMachine}. No request can start a child or keep a key.
+ */
 public final class MoveHandler {
     /** A separate logger, so that the command line can show who sent a request. */
     static final System.Logger LOG = System.getLogger("dev.highlander.requests");
@@ -49,6 +52,13 @@ public final class MoveHandler {
 
     /** Runs on the thread of the lock service. */
     private void hear(Messages nodes, String text) {
+        if (text.equals(ClaimsMessage.QUESTION)) {
+            MessageCodec.send(
+                    nodes,
+                    List.of(ClaimsMessage.write(
+                            id, locks.node().name(), singletons.get().stream().flatMap(MoveHandler::claim))));
+            return;
+        }
         List<MoveMessage> answers = new ArrayList<>();
         for (MoveMessage message : MoveMessage.parse(text)) {
             if (message instanceof Contenders question) {
@@ -65,6 +75,12 @@ public final class MoveHandler {
             }
         }
         MessageCodec.send(nodes, MoveMessage.write(answers));
+    }
+
+    private static Stream<Claim> claim(LocalSingleton singleton) {
+        return Stream.ofNullable(singleton.share())
+                .map(share ->
+                        new Claim(singleton.key(), share, singleton.trouble().orElse("")));
     }
 
     /** If several local singletons claim the key, the strongest relation counts. */

@@ -5,7 +5,6 @@ import dev.highlander.SingletonListener;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Term;
-import dev.highlander.Transition;
 import dev.highlander.internal.job.LastOutput;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.job.JobStatus;
@@ -61,15 +60,11 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
                 .map(OpenJob::status);
     }
 
-    /** The latest step at which the child has failed on this node. It has a cause. */
-    public Optional<Transition> lastFailure() {
-        return runner.reporter().lastFailure();
-    }
-
     /** The stack trace of the latest failure on this node: of the named job, or else of the child. It may hold secrets. */
     public Optional<LastOutput> lastTrace(String job) {
         if (runner.jobs().isEmpty()) {
-            return lastFailure()
+            return runner.reporter()
+                    .lastFailure()
                     .map(last -> LastOutput.of(
                             last.node(),
                             last.token().orElse(0),

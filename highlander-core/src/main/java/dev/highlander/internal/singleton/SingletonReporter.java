@@ -13,6 +13,7 @@ import dev.highlander.lock.Listeners;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -38,6 +39,9 @@ final class SingletonReporter {
 
     /** With more singletons than this, standbys are not logged: their lines would flood the log, and each line costs a query. */
     private static final int MOST_STANDBYS_TOLD = 100;
+
+    /** A child in a crash loop may run whenever somebody looks, so a failure is reported for this long. */
+    private static final Duration RECENT = Duration.ofMinutes(5);
 
     private static final Set<Reason> FAILURES =
             EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
@@ -111,6 +115,17 @@ final class SingletonReporter {
             lastFailure = transition;
         }
         events.execute(() -> tell(transition, wait));
+    }
+
+    /** Leaves out the message of the exception, which may hold secrets. */
+    Optional<String> recentFailure() {
+        return lastFailure()
+                .filter(last -> last.at().plus(RECENT).isAfter(locks.time().instant()))
+                .flatMap(Transition::cause)
+                .map(cause -> cause instanceof CommandFailedException command
+                        ? "exit status " + command.status()
+                        : cause.getClass().getName())
+                .map(cause -> "it has failed in the last " + RECENT.toMinutes() + " minutes: " + cause + ".");
     }
 
     Optional<Transition> lastFailure() {

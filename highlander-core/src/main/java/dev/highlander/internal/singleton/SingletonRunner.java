@@ -307,6 +307,14 @@ public final class SingletonRunner implements Child, LocalSingleton {
                                 + (time.toSeconds() + 1) + " s."));
     }
 
+    @Override
+    public Optional<String> trouble() {
+        if (state == State.STUCK) {
+            return Optional.of("it ignores its stop. Restart that node.");
+        }
+        return reporter.recentFailure().or(() -> labelProblem().map(problem -> "its label is wrong. " + problem));
+    }
+
     private Duration until(long end) {
         return Duration.ofNanos(Math.max(0, end - locks.time().nanos()));
     }

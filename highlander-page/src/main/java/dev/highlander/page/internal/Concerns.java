@@ -23,18 +23,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Collects the things that need a person, each with its remedy. Keys with the same finding share one concern. */
 final class Concerns {
-    /** A rolling deployment may move a key three times. More ends than that within a short time are a loop. */
-    private static final int MOST_ENDS = 3;
+    /** One outage loses a key once or twice. */
+    private static final int MOST_LOSSES = 3;
 
-    /** A failure of a daemon is a concern for this long. */
-    static final Duration LATELY = Duration.ofMinutes(5);
-
-    /** These reasons for the end of a term are no sign of trouble. */
-    private static final Set<String> PLANNED = Set.of("completed", "skipped", "closed", "stepped down");
+    private static final Duration LATELY = Duration.ofMinutes(5);
 
     private final Map<Concern, List<String>> found = new LinkedHashMap<>();
     private final String drained;
@@ -97,17 +92,23 @@ final class Concerns {
                     key,
                     Level.PROBLEM,
                     "Several nodes hold the key: " + Sentences.list(holders) + ".",
-                    "The cluster is split. Repair the network. A quorum prevents this.");
+                    "One may have just woken from a freeze. If this lasts, the cluster is split: repair the network.");
         }
         addState(key, Sentences.list(holders), String.join(" ", findings));
-        addLoop(key);
+        addLosses(key);
         key.jobs().forEach(job -> addJob(key, job));
     }
 
     private void addState(KeyView key, String holder, String findings) {
         String orUndrain = drained.isEmpty() ? "." : ", or undrain " + drained + ".";
         switch (key.state()) {
-            case RUNNING, IDLE -> {}
+            case RUNNING, IDLE ->
+                key.pause()
+                        .ifPresent(pause -> add(
+                                key,
+                                Level.WARNING,
+                                "It is paused, but " + holder + " still holds it.",
+                                "A stop may take a while. If this lasts, read the log of that node."));
             case HELD ->
                 add(
                         key,
@@ -118,8 +119,8 @@ final class Concerns {
                 add(
                         key,
                         Level.PROBLEM,
-                        "The holder " + holder + " does not answer.",
-                        "It is frozen, cut off or very busy. If no standby takes over, restart " + holder + ".");
+                        ("The holder " + holder).strip() + " does not answer.",
+                        "It is frozen, cut off or very busy. If no standby takes over, restart it.");
             case PAUSED ->
                 add(
                         key,
@@ -146,22 +147,23 @@ final class Concerns {
         }
         if (!findings.isEmpty()
                 && !EnumSet.of(State.FAILING, State.ENDED, State.UNFIT).contains(key.state())) {
-            add(key, Level.WARNING, findings, "Read the logs of these nodes, and compare their set-up.");
+            add(key, Level.WARNING, findings, "Read its output or the logs of these nodes.");
         }
     }
 
-    /** A daemon that crashes after some seconds is running in most readings. */
-    private void addLoop(KeyView key) {
-        long ends = key.terms().stream()
+    /** A key that nodes keep losing is running in most readings. */
+    private void addLosses(KeyView key) {
+        long losses = key.terms().stream()
                 .filter(term -> term.ended().filter(now.minus(LATELY)::isBefore).isPresent())
-                .filter(term -> term.reason().filter(PLANNED::contains).isEmpty())
+                .filter(TermView::lost)
                 .count();
-        if (ends > MOST_ENDS && key.state() != State.FAILING && key.pause().isEmpty()) {
+        if (losses > MOST_LOSSES && key.pause().isEmpty()) {
             add(
                     key,
                     Level.WARNING,
-                    "It has stopped more than " + MOST_ENDS + " times in the last " + LATELY.toMinutes() + " minutes.",
-                    "It may be in a crash loop, or its nodes keep losing the key. Read its output and the logs of the nodes.");
+                    "Nodes have lost the key more than " + MOST_LOSSES + " times in the last " + LATELY.toMinutes()
+                            + " minutes.",
+                    "They crash, hang or lose their connections. Read their logs.");
         }
     }
 

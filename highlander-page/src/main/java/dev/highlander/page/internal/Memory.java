@@ -48,8 +48,6 @@ final class Memory {
     /** Keys may be made up on the fly, such as one for each order. */
     private static final int MOST_GONE = 200;
 
-    private static final Declared PLAIN = new Declared(State.WANTED, List.of());
-
     private final Site site;
     private final Instant since;
     private final Map<Key, SeenTerms> seen = new HashMap<>();
@@ -86,17 +84,18 @@ final class Memory {
 
     Picture add(Facts facts, Optional<Own> own, Instant now) {
         Reading reading = facts.reading;
-        Map<Key, List<Entry>> entries = entries(facts);
-        List<KeyView> keys = keys(facts, entries, now);
+        Declarations declared = new Declarations(reading);
+        Map<Key, List<Entry>> entries = entries(facts, declared);
+        List<KeyView> keys = keys(facts, declared, entries, now);
         List<NodeView> nodes = nodes(facts, entries, now);
         Concerns concerns = new Concerns(nodes, now);
-        Map<Key, Declared> declared = declarations(reading);
+
         for (KeyView view : keys) {
             Key key = Key.parse(view.key()).normal();
             concerns.add(
                     view,
                     entries.getOrDefault(key, List.of()),
-                    declared.getOrDefault(key, PLAIN).findings());
+                    declared.of(key).orElse(Declared.PLAIN).findings());
         }
         reading.nodes().hindered().forEach((node, why) -> {
             if (own.filter(self -> self.node.equals(node)).isEmpty()) {
@@ -114,8 +113,8 @@ final class Memory {
     }
 
     /** Groups the entries by their keys. Postgres lists a key by its number if the holder has not named it. */
-    private Map<Key, List<Entry>> entries(Facts facts) {
-        List<Key> known = Stream.concat(last.keys().stream().map(key -> Key.parse(key.key())), declared(facts.reading))
+    private Map<Key, List<Entry>> entries(Facts facts, Declarations declared) {
+        List<Key> known = Stream.concat(last.keys().stream().map(key -> Key.parse(key.key())), declared.keys())
                 .filter(Key.Named.class::isInstance)
                 .distinct()
                 .toList();
@@ -149,29 +148,15 @@ final class Memory {
         return entries;
     }
 
-    /** The keys of jobs should run too. */
-    private static Map<Key, Declared> declarations(Reading reading) {
-        Map<Key, Declared> all = new HashMap<>();
-        declared(reading)
-                .forEach(key -> all.putIfAbsent(key.normal(), reading.declared().getOrDefault(key, PLAIN)));
-        return all;
-    }
-
-    private static Stream<Key> declared(Reading reading) {
-        return Stream.concat(
-                reading.declared().keySet().stream(), reading.jobs().stream().map(JobStatus::key));
-    }
-
-    private List<KeyView> keys(Facts facts, Map<Key, List<Entry>> entries, Instant now) {
+    private List<KeyView> keys(Facts facts, Declarations declared, Map<Key, List<Entry>> entries, Instant now) {
         Map<Key, List<Recorded>> recorded = grouped(facts.terms.orElse(List.of()).stream(), Recorded::key);
         Map<Key, List<JobStatus>> jobs = grouped(facts.reading.jobs().stream(), JobStatus::key);
         Map<Key, List<Standstill>> pauses =
                 grouped(standstills(facts, Standstill.Kind.KEY), pause -> Key.parse(pause.name()));
-        Map<Key, Declared> declared = declarations(facts.reading);
 
         Map<Key, Key> all = new HashMap<>();
         Stream.of(
-                        declared(facts.reading),
+                        declared.keys(),
                         entries.values().stream().map(same -> same.get(0).key()),
                         pauses.values().stream()
                                 .map(same -> Key.parse(same.get(0).name())),
@@ -192,14 +177,12 @@ final class Memory {
             State undeclared = entry.isPresent() ? State.WANTED : State.GONE;
             State unheld = pause.isPresent()
                     ? State.PAUSED
-                    : Optional.ofNullable(declared.get(key))
-                            .map(Declared::unheld)
-                            .orElse(undeclared);
+                    : declared.of(key).map(Declared::unheld).orElse(undeclared);
             views.add(new KeyView(
                     name.toString(),
                     entry.flatMap(held -> stateOf(held, own)).orElse(unheld),
                     entry.flatMap(Entry::holder),
-                    entry.flatMap(Entry::waiting),
+                    entry.flatMap(Entry::waiting).or(() -> declared.standbys(key, entry.flatMap(Entry::holder))),
                     pause,
                     own.stream().map(JobView::of).toList(),
                     terms.with(stored)));

@@ -4,10 +4,11 @@ import dev.highlander.Highlander;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Singleton;
-import dev.highlander.State;
 import dev.highlander.Status;
-import dev.highlander.Transition;
+import dev.highlander.internal.hint.ClaimsMessage;
+import dev.highlander.internal.hint.Requester;
 import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.internal.hint.Survey;
 import dev.highlander.internal.job.History;
 import dev.highlander.internal.job.LastOutput;
 import dev.highlander.internal.singleton.OpenSingleton;
@@ -53,32 +54,27 @@ public record NodeSource(Highlander highlander) implements Source {
             gaps.add("Only the jobs of this node are shown. " + e.getMessage());
         }
         Map<Key, Declared> declared = new HashMap<>();
-        highlander.singletons().forEach(own -> declared.put(own.key(), declared(own)));
+        highlander.singletons().forEach(own -> declared.put(own.key(), Declared.PLAIN));
+        List<ClaimsMessage> claims = claims(reader.survey(), gaps);
         return new Reading(
                 new Status(status.keys(), status.standstills(), gaps),
                 jobs,
                 stored,
                 declared,
                 reader.attendance(),
+                claims,
                 List.of());
     }
 
-    /** A child that fails at once is gone before a reading sees it, so only its own node knows. */
-    private Declared declared(Singleton own) {
-        String node = highlander.locks().node().name();
-        List<String> findings = new ArrayList<>();
-        own.labelProblem().ifPresent(problem -> findings.add("On " + node + ": " + problem));
-        if (own.state() == State.STUCK) {
-            findings.add("It ignores its stop on " + node + ", and keeps the key until that node is restarted.");
+    private List<ClaimsMessage> claims(Survey survey, List<String> gaps) throws InterruptedException {
+        try {
+            return ClaimsMessage.in(Requester.of(highlander.locks(), "")
+                    .poll(List.of(ClaimsMessage.QUESTION), survey, Optional.empty())
+                    .texts());
+        } catch (LocksUnavailableException | UnsupportedOperationException e) {
+            gaps.add("The nodes can't be asked for their failures. " + e.getMessage());
+            return List.of();
         }
-        Optional<Throwable> failure = ((OpenSingleton) own)
-                .lastFailure()
-                .filter(last ->
-                        last.at().isAfter(highlander.locks().time().instant().minus(Concerns.LATELY)))
-                .flatMap(Transition::cause);
-        failure.ifPresent(thrown -> findings.add(
-                "It has failed on " + node + " with " + thrown.getClass().getName() + "."));
-        return new Declared(failure.isPresent() ? Picture.State.FAILING : Picture.State.WANTED, findings);
     }
 
     @Override

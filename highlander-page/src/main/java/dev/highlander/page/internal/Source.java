@@ -4,6 +4,7 @@ import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Status;
 import dev.highlander.internal.hint.Attendance;
+import dev.highlander.internal.hint.ClaimsMessage;
 import dev.highlander.internal.job.LastOutput;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
@@ -44,6 +45,7 @@ public interface Source {
             boolean storesRuns,
             Map<Key, Declared> declared,
             Attendance nodes,
+            List<ClaimsMessage> claims,
             List<String> refusing) {}
 
     /**
@@ -52,5 +54,7 @@ public interface Source {
      * @param unheld its state while no node holds it
      * @param findings sentences about its troubles on single nodes
      */
-    record Declared(Picture.State unheld, List<String> findings) {}
+    record Declared(Picture.State unheld, List<String> findings) {
+        static final Declared PLAIN = new Declared(Picture.State.WANTED, List.of());
+    }
 }

@@ -97,7 +97,7 @@ function keyCells(key, job) {
 }
 
 function standbys(key) {
-  if (!key.standbys) return key.holder && h('span.faint', { title: 'This lock service does not list standbys.' }, 'unknown');
+  if (!key.standbys) return key.holder && h('span.faint', { title: 'Neither the lock service nor the nodes list all standbys.' }, 'unknown');
   return key.standbys.length ? h('div', some(key.standbys, 3, node => h('bdi', node))) : faint('nobody');
 }
 

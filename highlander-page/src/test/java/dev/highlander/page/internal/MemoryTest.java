@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Standstill;
 import dev.highlander.Status;
 import dev.highlander.internal.hint.Attendance;
+import dev.highlander.internal.hint.ClaimsMessage;
+import dev.highlander.internal.hint.ClaimsMessage.Claim;
+import dev.highlander.internal.hint.MoveMessage.Share;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -44,6 +47,7 @@ class MemoryTest {
     private final List<Standstill> standstills = new ArrayList<>();
     private final Map<Key, Declared> declared = new HashMap<>();
     private final List<String> silent = new ArrayList<>();
+    private final List<ClaimsMessage> claims = new ArrayList<>();
     private Optional<List<Recorded>> ledger = Optional.empty();
     private Optional<Memory.Own> own = Optional.empty();
 
@@ -116,6 +120,7 @@ class MemoryTest {
                 true,
                 declared,
                 new Attendance(List.of(), silent, Map.of()),
+                claims,
                 List.of());
         BiPredicate<Key, Key> isListedAs = (key, listed) -> key.equals(RELAY) && listed.equals(Key.number(77));
         return memory.add(new Memory.Facts(reading, ledger, List.of(), isListedAs), own, at(second));
@@ -222,6 +227,8 @@ class MemoryTest {
 
         standstills.add(new Standstill(Standstill.Kind.KEY, "relay", "ops", START, true));
         assertThat(concerns(read(2))).containsExactly("NOTE Paused on all nodes.");
+        assertThat(concerns(read(3, running("a", 1, 0))))
+                .containsExactly("WARNING It is paused, but a still holds it.");
     }
 
     @Test
@@ -237,18 +244,38 @@ class MemoryTest {
     }
 
     @Test
-    void a_crash_loop_needs_a_person_although_each_reading_finds_a_copy() {
-        for (int term = 0; term < 4; term++) {
+    void a_crash_loop_needs_a_person_whether_or_not_a_reading_finds_a_copy() {
+        claims.add(new ClaimsMessage("1", "a", true, List.of(new Claim(RELAY, Share.LEAVES, "it has failed."))));
+
+        assertThat(concerns(read(1))).containsExactly("PROBLEM On a, it has failed.");
+        assertThat(concerns(read(2, running("a", 4, 2)))).containsExactly("WARNING On a, it has failed.");
+    }
+
+    @Test
+    void many_moves_need_nobody_but_many_losses_do() {
+        List<Recorded> lost = new ArrayList<>();
+        for (int term = 0; term < 5; term++) {
             assertThat(concerns(read(10L * term + 1, running("a", term, 10L * term))))
                     .isEmpty();
+            lost.add(0, ended("a", term, 10L * term, 10L * term + 10, ""));
         }
+        ledger = Optional.of(lost);
 
-        Picture picture = read(41, running("a", 4, 40));
+        assertThat(concerns(read(51, running("a", 5, 50))))
+                .containsExactly("WARNING Nodes have lost the key more than 3 times in the last 5 minutes.");
+        assertThat(concerns(read(400, running("a", 5, 50)))).isEmpty();
+    }
 
-        assertThat(concerns(picture))
-                .containsExactly("WARNING It has stopped more than 3 times in the last 5 minutes.");
-        assertThat(key(picture).terms().get(1).missed()).contains(at(41));
-        assertThat(concerns(read(400, running("a", 4, 40)))).isEmpty();
+    @Test
+    void standbys_are_unknown_unless_each_node_has_listed_all_its_keys() {
+        Entry held = Entry.held(RELAY, running("a", 1, 0).holder().orElseThrow());
+        assertThat(key(read(1, held)).standbys()).isEmpty();
+
+        claims.add(new ClaimsMessage("1", "b", true, List.of(new Claim(RELAY, Share.WAITS, ""))));
+        assertThat(key(read(2, held)).standbys()).contains(List.of("b"));
+
+        claims.add(new ClaimsMessage("2", "c", false, List.of()));
+        assertThat(key(read(3, held)).standbys()).isEmpty();
     }
 
     @Test

@@ -61,7 +61,13 @@ class PageTest {
             Holder holder = new Holder("a", Optional.of(ODD), OptionalLong.of(Long.MAX_VALUE), Optional.empty());
             Status status = new Status(List.of(Entry.held(Key.of("relay"), holder)), List.of(), List.of());
             return new Reading(
-                    status, List.of(), false, Map.of(), new Attendance(List.of("a"), List.of(), Map.of()), List.of());
+                    status,
+                    List.of(),
+                    false,
+                    Map.of(),
+                    new Attendance(List.of("a"), List.of(), Map.of()),
+                    List.of(),
+                    List.of());
         }
 
         @Override

@@ -1,0 +1,88 @@
+package dev.highlander.page.internal;
+
+import dev.highlander.internal.hint.ClaimsMessage;
+import dev.highlander.internal.hint.MoveMessage.Share;
+import dev.highlander.internal.hint.Sentences;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.page.internal.Picture.State;
+import dev.highlander.page.internal.Source.Declared;
+import dev.highlander.page.internal.Source.Reading;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The keys that should run, according to the job files, the records of jobs and the nodes. Methods take the normal form of a key. */
+final class Declarations {
+    private final Map<Key, Known> byKey = new HashMap<>();
+    private final boolean knowsStandbys;
+
+    private static final class Known {
+        final Key key;
+        final Set<String> standbys = new TreeSet<>();
+        final Map<String, Set<String>> nodesByTrouble = new TreeMap<>();
+        Declared declared = Declared.PLAIN;
+
+        Known(Key key) {
+            this.key = key;
+        }
+
+        /** An agent that gives a reason has said it better than its singleton. */
+        Declared merged() {
+            if (nodesByTrouble.isEmpty() || declared.unheld() != State.WANTED) {
+                return declared;
+            }
+            List<String> findings = new ArrayList<>(declared.findings());
+            nodesByTrouble.forEach(
+                    (trouble, nodes) -> findings.add("On " + Sentences.list(List.copyOf(nodes)) + ", " + trouble));
+            return new Declared(State.FAILING, findings);
+        }
+    }
+
+    Declarations(Reading reading) {
+        reading.declared().forEach((key, declared) -> add(key).declared = declared);
+        reading.jobs().forEach(job -> add(job.key()));
+        for (ClaimsMessage list : reading.claims()) {
+            for (ClaimsMessage.Claim claim : list.claims()) {
+                Known known = add(claim.key());
+                if (claim.share() == Share.WAITS) {
+                    known.standbys.add(list.node());
+                }
+                if (!claim.trouble().isEmpty()) {
+                    known.nodesByTrouble
+                            .computeIfAbsent(claim.trouble(), any -> new TreeSet<>())
+                            .add(list.node());
+                }
+            }
+        }
+        knowsStandbys = !reading.claims().isEmpty() && reading.claims().stream().allMatch(ClaimsMessage::isWhole);
+    }
+
+    private Known add(Key key) {
+        return byKey.computeIfAbsent(key.normal(), any -> new Known(key));
+    }
+
+    /** The keys as their users have written them. */
+    Stream<Key> keys() {
+        return byKey.values().stream().map(known -> known.key);
+    }
+
+    Optional<Declared> of(Key key) {
+        return Optional.ofNullable(byKey.get(key)).map(Known::merged);
+    }
+
+    /** Returns empty if the standbys are unknown. The holder was read earlier, so it may have answered as a standby. */
+    Optional<List<String>> standbys(Key key, Optional<Holder> holder) {
+        List<String> nodes = Stream.ofNullable(byKey.get(key))
+                .flatMap(known -> known.standbys.stream())
+                .filter(node -> holder.map(Holder::node).filter(node::equals).isEmpty())
+                .toList();
+        return knowsStandbys ? Optional.of(nodes) : Optional.empty();
+    }
+}
