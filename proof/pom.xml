@@ -50,6 +50,7 @@
         <module>bench</module>
         <module>sample-tests/spring-boot-4</module>
         <module>sample-tests/spring-boot-3</module>
+        <module>sample-tests/web-stacks</module>
         <module>sample-tests/cdi</module>
         <module>sample-tests/lock-service</module>
         <module>compatibility</module>

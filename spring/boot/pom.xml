@@ -111,6 +111,11 @@
       <artifactId>spring-web</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- For the filter of WebClient, which only applications with WebFlux load. -->
     <dependency>
       <groupId>org.springframework</groupId>

@@ -52,11 +52,15 @@ async function post(body) {
   return cookie && answer.body.isForeign && answer.status === 403 ? sendWith({ 'X-XSRF-TOKEN': cookie[1] }) : answer;
 }
 
-// Loads the page anew, because each login replaces the token.
+// Loads the page anew, because each login replaces the token. On WebFlux, the token comes in a header.
 async function csrfOfPage() {
-  if (!document.querySelector('meta[name=request-headers]').content) return {};
-  const html = await fetch(location.href, { cache: 'no-store', signal: AbortSignal.timeout(15 * SECOND) }).then(page => page.text()).catch(() => '');
-  return Object.fromEntries(new URLSearchParams(html.match(/name="request-headers" content="([^"]*)"/)?.[1].replaceAll('&amp;', '&')));
+  try {
+    const page = await fetch(location.href, { cache: 'no-store', signal: AbortSignal.timeout(15 * SECOND) });
+    const inHtml = (await page.text()).match(/name="request-headers" content="([^"]*)"/)?.[1].replaceAll('&amp;', '&');
+    return Object.fromEntries(new URLSearchParams(page.headers.get('Highlander-Csrf') ?? inHtml));
+  } catch {
+    return {};
+  }
 }
 
 const isTokenRefused = (status, body) => status === 403 && !body.isForeign && Boolean(token.value);

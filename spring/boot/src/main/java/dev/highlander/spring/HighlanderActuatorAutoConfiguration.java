@@ -7,17 +7,21 @@ import dev.highlander.spring.internal.actuator.HighlanderInfo;
 import dev.highlander.spring.internal.actuator.HighlanderWebExtension;
 import dev.highlander.spring.internal.actuator.LastTransitions;
 import dev.highlander.spring.internal.actuator.LocksWatch;
+import dev.highlander.spring.internal.actuator.ReactiveCsrfHeader;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /** Defines Highlander's endpoint and info contributor, if the application has Boot's Actuator. */
@@ -36,8 +40,9 @@ public class HighlanderActuatorAutoConfiguration {
 
     @Bean
     @ConditionalOnBean(HighlanderEndpoint.class)
-    HighlanderWebExtension highlanderWebExtension(HighlanderEndpoint endpoint, EndpointPage page) {
-        return new HighlanderWebExtension(endpoint, page);
+    HighlanderWebExtension highlanderWebExtension(
+            HighlanderEndpoint endpoint, EndpointPage page, ObjectProvider<Reactive> reactive) {
+        return new HighlanderWebExtension(endpoint, page, reactive.getIfAvailable() != null);
     }
 
     @Bean
@@ -58,5 +63,16 @@ public class HighlanderActuatorAutoConfiguration {
     @ConditionalOnEnabledInfoContributor("highlander")
     HighlanderInfo highlanderInfo(Locks locks, Highlander highlander) {
         return new HighlanderInfo(locks, highlander);
+    }
+
+    /** Exists only if the application runs on WebFlux. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+    static class Reactive {
+        @Bean
+        @ConditionalOnAvailableEndpoint(HighlanderEndpoint.class)
+        ReactiveCsrfHeader highlanderCsrfHeader(ObjectProvider<PathMappedEndpoints> endpoints) {
+            return new ReactiveCsrfHeader(endpoints);
+        }
     }
 }

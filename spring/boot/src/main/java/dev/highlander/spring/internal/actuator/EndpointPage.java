@@ -27,23 +27,34 @@ import org.springframework.web.context.request.RequestContextHolder;
  * Serves the page below the endpoint, at {@code page}. So the rules of exposure, access and security for the endpoint cover it too.
  */
 public final class EndpointPage implements AutoCloseable {
+    static final EndpointId ENDPOINT = EndpointId.of("highlander");
+
+    private static final String MAX_ACCESS = "management.endpoints.access.max-permitted";
     private static final String SHOW_OUTPUT = "highlander.page.show-output";
 
     private final Page page;
 
     public EndpointPage(
             Highlander highlander, String namespace, Environment environment, EndpointAccessResolver access) {
-        boolean controls = access.accessFor(EndpointId.of("highlander"), Access.READ_ONLY) == Access.UNRESTRICTED;
+        boolean controls = access.accessFor(ENDPOINT, Access.READ_ONLY) == Access.UNRESTRICTED;
         boolean showsOutput =
                 Binder.get(environment).bind(SHOW_OUTPUT, Boolean.class).orElse(false);
         Site site = new Site(
                 namespace,
                 "Seen from " + highlander.locks().node().name(),
                 controls ? Permit.ON : Permit.OFF,
-                "Set management.endpoint.highlander.access=unrestricted to get buttons.",
+                controlHint(environment),
                 showsOutput ? Permit.ON : Permit.OFF,
                 "Set " + SHOW_OUTPUT + "=true to see output and exceptions here.");
         page = new Page(new NodeSource(highlander), site, Page.LINGER_OF_NODE);
+    }
+
+    private static String controlHint(Environment environment) {
+        Access max = Binder.get(environment).bind(MAX_ACCESS, Access.class).orElse(Access.UNRESTRICTED);
+        return max == Access.UNRESTRICTED
+                ? "Set management.endpoint.highlander.access=unrestricted to get buttons."
+                : "Set both " + MAX_ACCESS
+                        + " and management.endpoint.highlander.access to unrestricted to get buttons.";
     }
 
     /** Returns empty if {@code path} is not one of the page's. */
@@ -67,9 +78,10 @@ public final class EndpointPage implements AutoCloseable {
     private static Map<String, String> csrfHeader() {
         RequestAttributes request = RequestContextHolder.getRequestAttributes();
         Object csrf = request == null ? null : request.getAttribute("_csrf", RequestAttributes.SCOPE_REQUEST);
-        if (csrf == null) {
-            return Map.of();
-        }
+        return csrf == null ? Map.of() : csrfHeader(csrf);
+    }
+
+    static Map<String, String> csrfHeader(Object csrf) {
         BeanWrapper token = PropertyAccessorFactory.forBeanPropertyAccess(csrf);
         return Map.of(
                 String.valueOf(token.getPropertyValue("headerName")), String.valueOf(token.getPropertyValue("token")));

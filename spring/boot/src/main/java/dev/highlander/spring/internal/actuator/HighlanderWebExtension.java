@@ -15,6 +15,8 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 import org.springframework.lang.Nullable;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** Adds to the endpoint what only HTTP needs: keys with slashes, which span several segments of a path, status codes, and the page. */
 @EndpointWebExtension(endpoint = HighlanderEndpoint.class)
@@ -24,10 +26,12 @@ public final class HighlanderWebExtension {
 
     private final HighlanderEndpoint endpoint;
     private final EndpointPage page;
+    private final boolean isReactive;
 
-    public HighlanderWebExtension(HighlanderEndpoint endpoint, EndpointPage page) {
+    public HighlanderWebExtension(HighlanderEndpoint endpoint, EndpointPage page, boolean isReactive) {
         this.endpoint = endpoint;
         this.page = page;
+        this.isReactive = isReactive;
     }
 
     @ReadOperation
@@ -50,6 +54,12 @@ public final class HighlanderWebExtension {
                         .orElseGet(() -> new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND));
     }
 
+    @WriteOperation
+    public List<SingletonReport> stepDown(@Selector String key, Duration standAside) {
+        refuseOtherSites();
+        return endpoint.stepDown(key, standAside);
+    }
+
     /** Takes a step-down with {@code standAside}, and the requests of the page with the other parameters. */
     @WriteOperation
     public WebEndpointResponse<Object> stepDown(
@@ -60,6 +70,7 @@ public final class HighlanderWebExtension {
             @Nullable String name,
             @Nullable String to,
             @Nullable String job) {
+        refuseOtherSites();
         String path = joined(key, rest);
         if (standAside != null) {
             return new WebEndpointResponse<>(endpoint.stepDown(path, standAside));
@@ -74,6 +85,7 @@ public final class HighlanderWebExtension {
     @WriteOperation
     public WebEndpointResponse<RequestReport> request(
             String action, String name, @Nullable String to, @Nullable Boolean force, @Nullable String job) {
+        refuseOtherSites();
         RequestReport report = endpoint.request(action, name, to, force, job);
         int status = switch (report.outcome()) {
             case "DONE" -> WebEndpointResponse.STATUS_OK;
@@ -83,7 +95,21 @@ public final class HighlanderWebExtension {
         return new WebEndpointResponse<>(report, status);
     }
 
-    private static String joined(String key, String[] rest) {
+    /** Jersey accepts a POST without a content type, which any site can make a browser send. Scripts send no origin. */
+    private static void refuseOtherSites() {
+        if (RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+                && current.getRequest().getHeader("Origin") != null
+                && current.getRequest().getContentType() == null) {
+            String reason = "The request has an Origin and no Content-Type. Send it as application/json.";
+            throw new InvalidEndpointRequestException(reason, reason);
+        }
+    }
+
+    private String joined(String key, String[] rest) {
+        // On WebFlux, Boot includes the key in the remaining segments.
+        if (isReactive && rest.length > 0 && rest[0].equals(key)) {
+            return String.join("/", rest);
+        }
         return Stream.concat(Stream.of(key), Stream.of(rest)).collect(Collectors.joining("/"));
     }
 }
