@@ -223,6 +223,7 @@ class AgentsPageTest extends Agents {
         highlander("run", "--node", "a", "--key", "loop", "--restart", "always", "--", "false");
         highlander("run", "--node", "b", "--key", "relay", "--", "sleep", "600").awaitErr("running sleep");
         askHere("drain", "b");
+        ask("run", "--node", "c", "--key", "by-cron", "--once-per", "1h", "--", "true");
         port = Ports.take();
         highlander("page", "--http", "" + port).awaitOut("The page is at");
 
@@ -231,6 +232,7 @@ class AgentsPageTest extends Agents {
                         .contains(
                                 "On a, it has failed in the last 5 minutes: exit status 1.",
                                 "\"key\":\"relay\",\"state\":\"wanted\"",
-                                "or undrain b."));
+                                "or undrain b.",
+                                "\"key\":\"by-cron\",\"state\":\"idle\""));
     }
 }

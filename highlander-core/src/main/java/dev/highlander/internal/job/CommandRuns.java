@@ -25,7 +25,9 @@ import java.util.function.UnaryOperator;
  * <p>All methods block, and throw {@link LocksUnavailableException} if the store gives no answer.
  */
 public final class CommandRuns {
-    private static final String ONCE_PER = "--once-per ";
+    /** The schedule in a command's record begins with this. */
+    public static final String ONCE_PER = "--once-per ";
+
     private static final int MOST_TRIES = 10;
 
     private final JobRecords store;

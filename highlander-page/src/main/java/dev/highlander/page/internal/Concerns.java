@@ -143,7 +143,7 @@ final class Concerns {
                         findings,
                         "If it should run, read its output, fix the cause, and restart an agent.");
             case UNFIT -> add(key, Level.PROBLEM, findings, "Fix that on the machines, and reload the agents.");
-            case GONE -> addGone(key, orUndrain);
+            case GONE -> addGone(key);
         }
         if (!findings.isEmpty()
                 && !EnumSet.of(State.FAILING, State.ENDED, State.UNFIT).contains(key.state())) {
@@ -168,7 +168,7 @@ final class Concerns {
     }
 
     /** A command that cron starts leaves its key after each run. That is not a concern if the run went well. */
-    private void addGone(KeyView key, String orUndrain) {
+    private void addGone(KeyView key) {
         String reason =
                 key.terms().stream().findFirst().flatMap(TermView::reason).orElse("");
         if (!reason.equals("completed") && !reason.equals("skipped")) {
@@ -177,8 +177,7 @@ final class Concerns {
                     reason.equals("closed") ? Level.NOTE : Level.WARNING,
                     "No node holds or wants the key any more."
                             + (reason.isEmpty() ? "" : " Its last term ended with: " + reason + "."),
-                    "If it should run, start a node that has it" + orUndrain
-                            + " Otherwise the page forgets it after a day.");
+                    "If it should run, start a node that has it. Otherwise the page forgets it after a day. If cron starts it, add --once-per to record its runs.");
         }
     }
 

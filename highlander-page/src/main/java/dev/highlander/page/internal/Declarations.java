@@ -3,6 +3,8 @@ package dev.highlander.page.internal;
 import dev.highlander.internal.hint.ClaimsMessage;
 import dev.highlander.internal.hint.MoveMessage.Share;
 import dev.highlander.internal.hint.Sentences;
+import dev.highlander.internal.job.CommandRuns;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.page.internal.Picture.State;
@@ -20,6 +22,8 @@ import java.util.stream.Stream;
 
 /** The keys that should run, according to the job files, the records of jobs and the nodes. Methods take the normal form of a key. */
 final class Declarations {
+    private static final Declared BETWEEN_RUNS = new Declared(State.IDLE, List.of());
+
     private final Map<Key, Known> byKey = new HashMap<>();
     private final boolean knowsStandbys;
 
@@ -47,7 +51,12 @@ final class Declarations {
 
     Declarations(Reading reading) {
         reading.declared().forEach((key, declared) -> add(key).declared = declared);
-        reading.jobs().forEach(job -> add(job.key()));
+        for (JobStatus job : reading.jobs()) {
+            Known known = add(job.key());
+            if (isBetweenCronRuns(job) && !reading.declared().containsKey(known.key)) {
+                known.declared = BETWEEN_RUNS;
+            }
+        }
         for (ClaimsMessage list : reading.claims()) {
             for (ClaimsMessage.Claim claim : list.claims()) {
                 Known known = add(claim.key());
@@ -62,6 +71,11 @@ final class Declarations {
             }
         }
         knowsStandbys = !reading.claims().isEmpty() && reading.claims().stream().allMatch(ClaimsMessage::isWhole);
+    }
+
+    /** A command that cron starts has a node only while it runs. */
+    private static boolean isBetweenCronRuns(JobStatus job) {
+        return job.schedule().startsWith(CommandRuns.ONCE_PER) && job.running().isEmpty();
     }
 
     private Known add(Key key) {

@@ -3,7 +3,7 @@
 // Each has a label, a tone and a meaning.
 const STATES = {
   running: ['Running', 'good', 'It runs on its holder.'],
-  idle: ['Idle', 'plain', 'The holder waits for the next tick.'],
+  idle: ['Idle', 'plain', 'It waits for its next run.'],
   held: ['Held', 'busy', 'The holder is about to start it, or is stopping it.'],
   silent: ['Silent', 'bad', 'The holder does not answer.'],
   paused: ['Paused', 'warn', 'Nothing runs until somebody resumes the key.'],
@@ -76,6 +76,8 @@ const timeOfRun = run => run.began ?? run.lastTick;
 
 // A skip says less than the run that caused it.
 const lastRun = job => job.runs.find(run => run.outcome !== 'skipped') ?? job.runs[0];
+
+const isOfCron = job => job.schedule.startsWith('--once-per');
 
 function remarksOn(run) {
   return [

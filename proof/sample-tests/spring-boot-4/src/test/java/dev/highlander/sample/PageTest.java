@@ -115,7 +115,7 @@ class PageTest {
             });
             assertThat(await().atMost(Duration.ofMinutes(1))
                             .until(() -> get("/api/state?name=loop"), state -> state.contains("\"failing\"")))
-                    .contains("with java.lang.IllegalArgumentException.")
+                    .contains("minutes: java.lang.IllegalArgumentException.")
                     .doesNotContain("hunter3");
             assertThat(get("/api/output?name=loop")).contains("hunter3");
 
