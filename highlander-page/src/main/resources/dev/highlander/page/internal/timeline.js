@@ -25,7 +25,7 @@ function timeline(keys, isOneKey) {
       [...new Set(drawn.flatMap(key => key.terms.filter(term => endTime(term) > scale.from).map(term => term.node)))].sort().slice(0, 8)
         .map(node => h('span', h('i.term.' + colorOf(node)), 'term on ', h('bdi', node))),
       h('span', h('i.gap'), 'no copy'), h('span', h('i.unknown'), 'not seen'),
-      ['good', 'bad', 'warn'].map((tone, at) => h('span', h('i.run.' + tone), ['run succeeded', 'failed', 'cut short or missed'][at])),
+      ['good', 'bad', 'warn', 'busy'].map((tone, at) => h('span', h('i.run.' + tone), ['run succeeded', 'failed', 'cut short or missed', 'running'][at])),
       keys.length > drawn.length && h('span', `${drawn.length} of ${count(keys.length, 'key')} are drawn. Use the filter to choose others.`)),
     limitsOfHistory(),
     !isOneKey && moves(keys));
@@ -77,6 +77,7 @@ function terms(key, scale, node) {
 }
 
 function gaps(key, scale) {
+  if (key.jobs.some(isOfCron)) return [];
   return key.terms.flatMap((term, at) => {
     const next = key.terms[at - 1];
     const title = `No copy of ${key.key}` + (next ? ` for ${gapBetween(term, next)}` : '');

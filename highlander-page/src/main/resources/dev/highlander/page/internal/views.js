@@ -69,10 +69,9 @@ function keyCard(keys, groups) {
   };
   const columns = ['Name', 'State', 'Node', 'Standing by', 'Last run', 'Next run', ...(mayControl() ? ['Actions'] : [])];
   return h('section.card', { 'aria-labelledby': 'keys' },
-    h('div.heading', h('h2', { id: 'keys' }, 'Singletons and jobs'),
+    h('div.heading', h('h2', { id: 'keys' }, 'Singletons and jobs'), filter,
       choice('Keys shown', groups.map(group => [[group.label, ' ', h('span.number', group.keys.length.toLocaleString('en'))], group.id]), state.group,
-        group => Object.assign(state, { group, rows: ROWS_AT_ONCE })),
-      filter),
+        group => Object.assign(state, { group, rows: ROWS_AT_ONCE }))),
     rows.length > 0 && table('list.keys', 'Singletons and jobs', columns, rows.slice(0, state.rows).map(({ key, job }) => ({
       id: key.key + '/' + (job?.name ?? ''),
       cells: keyCells(key, job).slice(0, columns.length),
@@ -113,6 +112,7 @@ function lastRunOf(key, job) {
 
 function nextRunOf(key, job) {
   if (key.pause) return faint('when resumed');
+  if (isOfCron(job)) return faint('by cron');
   if (!job.next) return faint(job.overdue ? 'overdue' : job.runs.length ? 'none' : 'not known yet');
   const isDue = Date.parse(job.next) < now();
   return h('div', job.overdue ? h('span.outcome.bad', 'Overdue') : isDue ? 'due' : relative(job.next), below(clock(job.next)));
@@ -136,9 +136,9 @@ function nodeCard(nodes, keys) {
     h('ul.nodes', nodes.map(({ name, state: presence, drain }) => {
       const held = keys.filter(key => key.holder?.node === name).map(key => key.key);
       return h('li', { 'data-id': name },
-        h('div.line', h('strong', nodeName(name)), badge(drain && presence === 'up' ? ['Drained', 'warn'] : PRESENCES[presence]),
+        h('div.line', h('strong', nodeName(name)), badge(drain && presence === 'up' ? ['Drained', 'warn'] : PRESENCES[presence])),
+        h('div.line', h('p', held.length ? some(held, 8, keyLink) : faint(presence === 'gone' ? 'It is not connected.' : 'It holds no key.')),
           drain ? actionButton({ action: 'undrain', name: drain.name }) : presence !== 'gone' && actionButton({ action: 'drain', name })),
-        h('p', held.length ? some(held, 8, keyLink) : faint(presence === 'gone' ? 'It is not connected.' : 'It holds no key.')),
         drain && h('p.faint', standstill('Drained', drain)));
     })));
 }
@@ -161,7 +161,7 @@ function keyView() {
     h('section.card.summary', { 'data-id': 'key', 'aria-labelledby': 'title' },
       h('div.heading', h('div.line', title, badge(STATES[key.state]), faint(STATES[key.state][2])), h('div.buttons', keyButtons(key))),
       factList(facts),
-      concernList(state.picture.concerns)),
+      concernList(state.picture.concerns.filter(({ keys }) => !keys.length || keys.includes(key.key)))),
     key.jobs.map(job => jobCard(key, job)),
     !key.jobs.length && h('section.card', { 'data-id': 'output' }, h('div.heading', h('h2', 'Output')), h('div.opened', outputOf(key))),
     timeline([key], true),
