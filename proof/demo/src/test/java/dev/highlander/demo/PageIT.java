@@ -30,14 +30,16 @@ class PageIT {
     private static final String ODD_NODE = "<b>c</b>&amp;";
     private static final String ODD_KEY = MARKUP + "#?&=%/" + "x".repeat(60);
     private static final int LAST = Integer.MAX_VALUE;
+    /** Each job has a preferred node, or the balance could move it while a test presses its button. */
     private static final String JOBS = """
             relay: {command: [sleep, '3600'], preferred-nodes: [a]}
             poller: {command: [sleep, '3600'], preferred-nodes: [b]}
-            report: {shell: 'echo fine', schedule: '@yearly'}
+            report: {shell: 'echo fine', schedule: '@yearly', preferred-nodes: [a]}
             invoices:
               shell: |
                 printf '\\033[31mred\\033[0m \\033]0;title\\007%1$s\\n10%%%%\\r100%%%%\\nbell\\007 \\342\\200\\256gpj.exe\\n'; exit 3
               schedule: '@yearly'
+              preferred-nodes: [a]
             '%2$s': {command: [sleep, '3600'], preferred-nodes: ['%3$s']}
             """.formatted(MARKUP, ODD_KEY, ODD_NODE);
 
@@ -97,7 +99,7 @@ class PageIT {
         browser.awaitText(".summary", "a person", "invoices: The last run failed: exit status 3.", "run the job now");
         browser.screenshot("overview");
         browser.click("button[data-id=urgent]");
-        assertThat(browser.text(".keys .name a")).isEqualTo("invoices");
+        browser.awaitNone(row("relay"));
 
         browser.click(row("invoices") + " a.outcome");
         browser.awaitText(".runs", "Failed", "exit status 3", "Output needs the token.");
