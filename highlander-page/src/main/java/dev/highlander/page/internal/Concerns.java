@@ -69,6 +69,15 @@ final class Concerns {
         note(Level.PROBLEM, node + " can get no key.", why);
     }
 
+    /** Takes a key that has been held without a copy since {@code since}. */
+    void held(KeyView key, Instant since) {
+        add(
+                key,
+                since.plus(LATELY).isBefore(now) ? Level.WARNING : Level.NOTE,
+                "The holder is about to start its copy, or is stopping it.",
+                "A start waits until the earlier copy has surely stopped. If this lasts, read the holder's log.");
+    }
+
     void refusedFile(String agent) {
         note(
                 Level.PROBLEM,
@@ -109,12 +118,7 @@ final class Concerns {
                                 Level.WARNING,
                                 "It is paused, but " + holder + " still holds it.",
                                 "A stop may take a while. If this lasts, read the log of that node."));
-            case HELD ->
-                add(
-                        key,
-                        Level.NOTE,
-                        "The holder is about to start its copy, or is stopping it.",
-                        "A start waits until the earlier copy has surely stopped. If this lasts, read the holder's log.");
+            case HELD -> {} // its concern depends on the time: see held
             case SILENT ->
                 add(
                         key,
@@ -174,7 +178,7 @@ final class Concerns {
         if (!reason.equals("completed") && !reason.equals("skipped")) {
             add(
                     key,
-                    reason.equals("closed") ? Level.NOTE : Level.WARNING,
+                    Level.WARNING,
                     "No node holds or wants the key any more."
                             + (reason.isEmpty() ? "" : " Its last term ended with: " + reason + "."),
                     "If it should run, start a node that has it. Otherwise the page forgets it after a day. If cron starts it, add --once-per to record its runs.");

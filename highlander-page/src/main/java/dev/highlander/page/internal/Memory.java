@@ -53,6 +53,7 @@ final class Memory {
     private final Map<Key, SeenTerms> seen = new HashMap<>();
     private final Map<String, Instant> nodesSeen = new TreeMap<>();
     private final Map<Key, Key> names = new HashMap<>();
+    private Map<Key, Instant> heldSince = Map.of();
     private Picture last;
 
     /**
@@ -90,8 +91,13 @@ final class Memory {
         List<NodeView> nodes = nodes(facts, entries, now);
         Concerns concerns = new Concerns(nodes, now);
 
+        Map<Key, Instant> heldBefore = heldSince;
+        heldSince = new HashMap<>();
         for (KeyView view : keys) {
             Key key = Key.parse(view.key()).normal();
+            if (view.state() == State.HELD) {
+                concerns.held(view, heldSince.computeIfAbsent(key, any -> heldBefore.getOrDefault(key, now)));
+            }
             concerns.add(
                     view,
                     entries.getOrDefault(key, List.of()),

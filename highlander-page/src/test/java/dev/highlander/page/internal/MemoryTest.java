@@ -328,4 +328,21 @@ class MemoryTest {
         assertThat(key(whole.limitedTo(6)).jobs().get(0).runs()).hasSize(5);
         assertThat(key(whole.only("relay")).jobs().get(0).runs()).hasSize(20);
     }
+
+    @Test
+    void a_holder_that_never_starts_needs_a_person() {
+        Entry held = withoutTerm(RELAY, KeyDirectory.State.HELD, "a");
+
+        assertThat(concerns(read(1, held))).singleElement().asString().startsWith("NOTE");
+        assertThat(concerns(read(302, held))).singleElement().asString().startsWith("WARNING");
+        read(303, running("a", 1, 303));
+        assertThat(concerns(read(304, held))).singleElement().asString().startsWith("NOTE");
+    }
+
+    @Test
+    void a_singleton_whose_last_node_was_stopped_needs_a_person() {
+        ledger = Optional.of(List.of(ended("a", 1, 0, 5, "closed")));
+
+        assertThat(concerns(read(60))).singleElement().asString().startsWith("WARNING No node holds");
+    }
 }
