@@ -4,7 +4,7 @@
 
   <groupId>dev.highlander</groupId>
   <artifactId>highlander-checks</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Highlander checks</name>
@@ -34,7 +34,7 @@
 
   <properties>
     <!-- A fixed time makes the build reproducible. Raise it with each release. -->
-    <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-28T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
 
