@@ -40,7 +40,7 @@
   </modules>
 
   <properties>
-    <!-- Tests with the tag "thorough" take long: every build leaves them out, and -Pthorough runs them alone. -->
+    <!-- Tests with the tag "thorough" take long, so they run only with -Pthorough, as in CI. -->
     <tests.with.tag></tests.with.tag>
     <tests.without.tag>thorough</tests.without.tag>
     <!-- A test that hangs fails by name, with a thread dump. A JVM that still hangs is killed after surefire.timeout seconds. -->
@@ -51,7 +51,8 @@
     <!-- proof/test-log prints each failure with the output of its test. It prints other output only if test.log is "all". -->
     <test.log>failures</test.log>
     <maven.test.additionalClasspath>${maven.multiModuleProjectDirectory}/proof/test-log/resources</maven.test.additionalClasspath>
-    <!-- Tests read these as system properties, and the profiles drills, majors and soak raise them. -->
+    <!-- Tests read these as system properties, and the profiles thorough, drills, majors and soak raise them. -->
+    <highlander.thorough>false</highlander.thorough>
     <highlander.drills>short</highlander.drills>
     <highlander.majors>ends</highlander.majors>
     <highlander.soak.events>0</highlander.soak.events>
@@ -62,7 +63,8 @@
     <argLine>
       -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtest.log=${test.log} ${test.options}
       -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
-      -Dhighlander.drills=${highlander.drills} -Dhighlander.majors=${highlander.majors} -Dhighlander.soak.events=${highlander.soak.events}
+      -Dhighlander.thorough=${highlander.thorough} -Dhighlander.drills=${highlander.drills}
+      -Dhighlander.majors=${highlander.majors} -Dhighlander.soak.events=${highlander.soak.events}
     </argLine>
 
     <!-- Versions that are used more than once. docs/dependencies.md gives the reason for each. -->
@@ -351,12 +353,12 @@
       </build>
     </profile>
 
-    <!-- The long tests. The profile with this id in the parent adds the slow checks. -->
+    <!-- Adds the long tests. The profile with this id in the parent adds the slow checks. -->
     <profile>
       <id>thorough</id>
       <properties>
-        <tests.with.tag>thorough</tests.with.tag>
         <tests.without.tag></tests.without.tag>
+        <highlander.thorough>true</highlander.thorough>
       </properties>
     </profile>
 
@@ -365,6 +367,7 @@
       <id>drills</id>
       <properties>
         <tests.without.tag></tests.without.tag>
+        <highlander.thorough>true</highlander.thorough>
         <highlander.drills>long</highlander.drills>
         <test.log>all</test.log>
         <test.timeout>2h</test.timeout>
@@ -376,6 +379,7 @@
       <id>majors</id>
       <properties>
         <tests.without.tag></tests.without.tag>
+        <highlander.thorough>true</highlander.thorough>
         <highlander.majors>all</highlander.majors>
         <test.log>all</test.log>
         <test.timeout>20m</test.timeout>
@@ -386,6 +390,7 @@
       <id>soak</id>
       <properties>
         <tests.without.tag></tests.without.tag>
+        <highlander.thorough>true</highlander.thorough>
         <highlander.soak.events>1000000000</highlander.soak.events>
         <test.log>all</test.log>
         <test.timeout>12h</test.timeout>
@@ -397,6 +402,7 @@
       <id>coverage</id>
       <properties>
         <tests.without.tag></tests.without.tag>
+        <highlander.thorough>true</highlander.thorough>
         <!-- More seeds cover nothing more. -->
         <test.options>-Dsim.seeds=2000</test.options>
       </properties>
