@@ -55,8 +55,18 @@ final class DataDirectory {
                 path.resolve("postgresql.auto.conf"), line("primary_conninfo", source), StandardOpenOption.APPEND);
     }
 
-    /** Makes the data of a new server. */
+    /** Makes the data of a new server from a template, because a copy costs a tenth of {@code initdb}. */
     void init() throws IOException {
+        Path template = Workspace.open().cached(postgres.home().getFileName() + "-template", folder -> {
+            initdb();
+            Workspace.copy(path, folder.resolve("data"), Account.ours());
+            Installation.remove(path);
+        });
+        Workspace.copy(template.resolve("data"), path, account);
+        SystemIdentifier.renew(path);
+    }
+
+    private void initdb() throws IOException {
         Files.createDirectories(path);
         account.own(path);
         byte[] random = new byte[12];

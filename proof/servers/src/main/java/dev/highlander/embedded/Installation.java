@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +20,6 @@ import org.tukaani.xz.XZInputStream;
 /** The programs of one version of Postgres, unpacked once per version and user. */
 record Installation(int major, Path home) {
     private static final String PLATFORM = platform();
-    private static final String COUNT = ".files";
     private static final Map<Integer, Installation> KNOWN = new ConcurrentHashMap<>();
 
     /** Of which majors the class path holds the programs for this machine. */
@@ -46,7 +44,8 @@ record Installation(int major, Path home) {
     static Installation of(int major, Workspace workspace) {
         return KNOWN.computeIfAbsent(major, m -> {
             try {
-                return workspace.exclusively(root -> new Installation(m, unpacked(m, root)));
+                String name = versions().getProperty(Integer.toString(m)) + "-" + PLATFORM;
+                return new Installation(m, workspace.cached(name, folder -> unpack(m, folder)));
             } catch (IOException e) {
                 throw new PostgresServerException("cannot unpack Postgres " + m + ": " + e.getMessage(), e);
             }
@@ -57,46 +56,15 @@ record Installation(int major, Path home) {
         return home.resolve("bin").resolve(name);
     }
 
-    private static Path unpacked(int major, Path root) throws IOException {
-        String name = versions().getProperty(Integer.toString(major)) + "-" + PLATFORM;
-        Path home = root.resolve(name);
-        if (isComplete(home)) {
-            return home;
-        }
-        Path part = root.resolve(name + ".part");
-        remove(home);
-        remove(part);
-        Workspace.createFolder(part);
-        try (@Nullable InputStream archive = Installation.class.getResourceAsStream(archive(major))) {
-            if (archive == null) {
-                throw new IOException(archive(major) + " is gone");
-            }
-            unpack(archive, part);
-        }
-        Files.writeString(part.resolve(COUNT), count(part));
-        return Files.move(part, home, StandardCopyOption.ATOMIC_MOVE);
-    }
-
     /** The server may run under another account, so everybody may read its files, whatever the umask is. */
-    private static void unpack(InputStream archive, Path target) throws IOException {
+    private static void unpack(int major, Path target) throws IOException {
         String script = "umask 022; exec tar -xof - -C \"$1\"";
-        Programs.Result tar =
-                Programs.run(List.of("/bin/sh", "-c", script, "sh", target.toString()), new XZInputStream(archive));
-        if (tar.exit() != 0) {
-            throw new IOException("tar failed: " + tar.output());
-        }
-    }
-
-    /** Some machines clean their temporary folder by the age of each file: so all are counted. */
-    private static boolean isComplete(Path home) throws IOException {
-        Path count = home.resolve(COUNT);
-        return Files.exists(count) && Files.readString(count).equals(count(home));
-    }
-
-    private static String count(Path home) throws IOException {
-        try (Stream<Path> files = Files.walk(home)) {
-            return Long.toString(files.filter(path -> !Files.isDirectory(path) && !path.endsWith(COUNT))
-                    .count());
+        try (InputStream archive = Objects.requireNonNull(Installation.class.getResourceAsStream(archive(major)))) {
+            Programs.Result tar =
+                    Programs.run(List.of("/bin/sh", "-c", script, "sh", target.toString()), new XZInputStream(archive));
+            if (tar.exit() != 0) {
+                throw new IOException("tar failed: " + tar.output());
+            }
         }
     }
 

@@ -65,27 +65,37 @@ public final class MySqlServer implements LocalServer {
                 create user if not exists root@'%';
                 grant all on *.* to root@'%' with grant option;
                 """);
-        Files.createDirectory(dataDirectory());
-        if (make == Make.MYSQL) {
-            Programs.waitFor(launch(List.of("--initialize-insecure")), START_LIMIT);
-        } else {
-            createSystemTables();
-        }
+        String name = make.scheme + "-" + Files.size(program) + "-"
+                + Files.getLastModifiedTime(program).toMillis();
+        Path template = Workspace.open().cached(name + "-template", this::createTemplate);
+        Workspace.copy(template.resolve("data"), dataDirectory(), Account.ours());
         process = serve();
     }
 
+    private void createTemplate(Path folder) throws IOException {
+        Files.createDirectory(dataDirectory());
+        if (make == Make.MYSQL) {
+            initialize(List.of("--initialize-insecure"), "");
+            Files.delete(dataDirectory().resolve("auto.cnf")); // so that each copy chooses its own server_uuid
+        } else {
+            initialize(List.of("--bootstrap"), systemTables());
+        }
+        Files.move(dataDirectory(), folder.resolve("data"));
+    }
+
     /** Without these tables MariaDB has no users. Its own script for this needs a program of the client's package. */
-    private void createSystemTables() throws IOException {
+    private String systemTables() throws IOException {
         Path share = program.toRealPath().resolveSibling("../share").normalize();
         Path tables = Stream.of("mysql/mysql", "mariadb/mariadb", "mysql/mariadb", "mysql", "mariadb")
                 .map(name -> share.resolve(name + "_system_tables.sql"))
                 .filter(Files::exists)
                 .findFirst()
                 .orElseThrow(() -> new IOException("The SQL for MariaDB's system tables is not in " + share + "."));
-        String script = "create database mysql;\nuse mysql;\n" + Files.readString(tables);
-        Programs.Result result = Programs.run(
-                command(List.of("--bootstrap", "--innodb-buffer-pool-size=16M", "--innodb-log-file-size=4M")),
-                new ByteArrayInputStream(script.getBytes(UTF_8)));
+        return "create database mysql;\nuse mysql;\n" + Files.readString(tables);
+    }
+
+    private void initialize(List<String> options, String script) throws IOException {
+        Programs.Result result = Programs.run(command(options), new ByteArrayInputStream(script.getBytes(UTF_8)));
         if (result.exit() != 0) {
             throw new IOException(program + " did not create its system tables: " + result.output());
         }
@@ -153,18 +163,12 @@ public final class MySqlServer implements LocalServer {
                 "--bind-address=127.0.0.1",
                 "--port=" + port,
                 "--socket=" + directory.resolve("socket"),
-                "--init-file=" + init(),
-                "--innodb-buffer-pool-size=16M"));
+                "--init-file=" + init()));
         options.addAll(
                 switch (make) {
                     // Keys for encryption are made at each start, which takes long.
-                    case MARIADB -> List.of("--ssl=0", "--innodb-log-file-size=4M");
-                    case MYSQL ->
-                        List.of(
-                                "--mysqlx=0",
-                                "--disable-log-bin",
-                                "--auto-generate-certs=0",
-                                "--innodb-redo-log-capacity=8M");
+                    case MARIADB -> List.of("--ssl=0");
+                    case MYSQL -> List.of("--mysqlx=0", "--disable-log-bin", "--auto-generate-certs=0");
                 });
         Process started = launch(options);
         long deadline = System.nanoTime() + START_LIMIT.toNanos();
@@ -182,6 +186,12 @@ public final class MySqlServer implements LocalServer {
         command.addAll(
                 List.of("--no-defaults", "--user=" + System.getProperty("user.name"), "--datadir=" + dataDirectory()));
         command.add("--tmpdir=" + directory); // a server that starts deletes all temporary tables that it finds there
+        command.add("--innodb-buffer-pool-size=16M");
+        command.add(make == Make.MYSQL ? "--innodb-redo-log-capacity=8M" : "--innodb-log-file-size=4M");
+        if (!Durability.FSYNC) {
+            command.add("--innodb-flush-log-at-trx-commit=2");
+            command.add(make == Make.MYSQL ? "--innodb-flush-method=nosync" : "--debug-no-sync");
+        }
         command.addAll(options);
         return command;
     }

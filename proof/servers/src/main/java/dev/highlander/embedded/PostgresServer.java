@@ -27,7 +27,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  * }
  * }</pre>
  *
- * <p>Commits are as durable as the server's defaults make them. Closing it stops the server and removes its data. If this
+ * <p>Commits survive a crash of the server. Closing it stops the server and removes its data. If this
  * JVM ends first, in whatever way, the same happens a moment later. It works for root too. Methods may be called from any
  * thread; those that start and stop the server wait for each other.
  */
@@ -303,6 +303,7 @@ public final class PostgresServer implements LocalServer {
         private Builder() {
             settings.put("shared_buffers", "16MB");
             settings.put("max_connections", "100");
+            settings.put("fsync", Durability.FSYNC ? "on" : "off");
         }
 
         /** Default 18. */

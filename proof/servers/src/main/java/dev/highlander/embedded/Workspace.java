@@ -10,20 +10,23 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
- * Our user's folder below {@code java.io.tmpdir}: the unpacked binaries of each version, and a folder for each run.
+ * Our user's folder below {@code java.io.tmpdir}: the binaries and the initial data of each version, and a folder for each run.
  *
  * <p>The folder of a run holds a file that is locked for as long as its JVM lives, so that the next start can tell and
  * remove what a killed run left.
  */
 final class Workspace {
     private static final Object MUTEX = new Object();
+    private static final String COUNT = ".files";
 
     /** Runs of this JVM: opening and closing their lock files here would drop the locks. */
     private static final Set<Path> OURS = ConcurrentHashMap.newKeySet();
@@ -36,6 +39,10 @@ final class Workspace {
 
     interface Action<T> {
         T run(Path root) throws IOException;
+    }
+
+    interface Content {
+        void writeTo(Path folder) throws IOException;
     }
 
     static Workspace open() {
@@ -74,6 +81,45 @@ final class Workspace {
                     FileLock lock = channel.lock()) {
                 assert lock.isValid();
                 return action.run(root);
+            }
+        }
+    }
+
+    /** Returns a folder that is written once, and kept for all later JVMs. Other content needs another name. */
+    Path cached(String name, Content content) throws IOException {
+        return exclusively(root -> {
+            Path folder = root.resolve(name);
+            if (isComplete(folder)) {
+                return folder;
+            }
+            Path part = root.resolve(name + ".part");
+            Installation.remove(folder);
+            Installation.remove(part);
+            createFolder(part);
+            content.writeTo(part);
+            Files.writeString(part.resolve(COUNT), count(part));
+            return Files.move(part, folder, StandardCopyOption.ATOMIC_MOVE);
+        });
+    }
+
+    /** Some machines clean their temporary folder by the age of each file: so all are counted. */
+    private static boolean isComplete(Path folder) throws IOException {
+        Path count = folder.resolve(COUNT);
+        return Files.exists(count) && Files.readString(count).equals(count(folder));
+    }
+
+    private static String count(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return Long.toString(files.filter(path -> !Files.isDirectory(path) && !path.endsWith(COUNT))
+                    .count());
+        }
+    }
+
+    /** Copies a folder with its permissions, and gives the copy to {@code owner}. */
+    static void copy(Path from, Path to, Account owner) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                owner.own(Files.copy(file, to.resolve(from.relativize(file))));
             }
         }
     }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class KilledJvmTest {
     private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -34,7 +35,6 @@ class KilledJvmTest {
     }
 
     @Test
-    @Tag("thorough")
     void what_a_killed_jvm_and_its_killed_guard_leave_goes_with_the_next_start() throws IOException {
         try (OtherJvm other = OtherJvm.start(List.of(), OtherJvm.classPath(), TEMPORARY)) {
             other.process

@@ -3,7 +3,6 @@ package dev.highlander.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class PostgresServerTest {
@@ -27,17 +25,12 @@ class PostgresServerTest {
         return PostgresServer.majors().stream();
     }
 
-    static Stream<Arguments> majorsAndShutdowns() {
-        return majors().flatMap(major -> Stream.of(Shutdown.values()).map(how -> arguments(major, how)));
-    }
-
     @ParameterizedTest
     @Tag("thorough")
     @MethodSource("majors")
-    void is_a_server_of_that_major_with_durable_commits_on_loopback_only(int major) {
+    void is_a_server_of_that_major_with_synchronous_commits_on_loopback_only(int major) {
         try (PostgresServer server = PostgresServer.start(major)) {
             assertThat(server.setting("server_version")).startsWith(major + ".");
-            assertThat(server.setting("fsync")).isEqualTo("on");
             assertThat(server.setting("synchronous_commit")).isEqualTo("on");
             assertThat(server.setting("full_page_writes")).isEqualTo("on");
             assertThat(server.setting("listen_addresses")).isEqualTo("127.0.0.1");
@@ -47,19 +40,22 @@ class PostgresServerTest {
 
     @ParameterizedTest
     @Tag("thorough")
-    @MethodSource("majorsAndShutdowns")
-    void a_restart_keeps_data_and_port(int major, Shutdown how) throws SQLException {
+    @MethodSource("majors")
+    void a_restart_keeps_data_and_port(int major) throws SQLException {
         try (PostgresServer server = PostgresServer.start(major)) {
-            String database = server.newDatabase();
-            insert(server, database);
             int port = server.port();
-            long pid = server.pid();
+            int inserted = 0;
+            for (Shutdown how : Shutdown.values()) {
+                insert(server, "postgres");
+                inserted++;
+                long pid = server.pid();
 
-            server.restart(how);
+                server.restart(how);
 
-            assertThat(server.port()).isEqualTo(port);
-            assertThat(server.pid()).isNotEqualTo(pid);
-            assertThat(rows(server, database)).isEqualTo(1);
+                assertThat(server.port()).isEqualTo(port);
+                assertThat(server.pid()).isNotEqualTo(pid);
+                assertThat(rows(server, "postgres")).as("after %s", how).isEqualTo(inserted);
+            }
         }
     }
 

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that starts after a crash removes the file of the crashed one, which may be being read at that moment. */
+@Tag("thorough")
 class StalePidFileTest {
     private static final int READS = 20_000; // without the remedy some hundred of them fail
 
