@@ -1,8 +1,10 @@
 // Builds and updates elements. Texts become text nodes only, so nothing from a server is ever parsed as markup.
 
+/* eslint-disable no-control-regex -- these patterns exist to find control characters */
 const ESCAPE_SEQUENCES = /\x1b\][^\x07\x1b\n]*(\x07|\x1b\\)|(\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|\x1b[ -/]*[0-~]/g;
 // Control characters, and the marks that would reverse the text after them.
 const HIDDEN = /[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
+/* eslint-enable no-control-regex */
 
 function visible(text) {
   return String(text).replace(HIDDEN, mark => '\\u' + mark.charCodeAt(0).toString(16).padStart(4, '0'));

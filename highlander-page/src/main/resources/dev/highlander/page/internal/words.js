@@ -77,6 +77,7 @@ const timeOfRun = run => run.began ?? run.lastTick;
 // A skip says less than the run that caused it.
 const lastRun = job => job.runs.find(run => run.outcome !== 'skipped') ?? job.runs[0];
 
+// This prefix is part of the stored format: see CommandRuns.ONCE_PER.
 const isOfCron = job => job.schedule.startsWith('--once-per');
 
 function remarksOn(run) {
