@@ -54,6 +54,7 @@
         <module>sample-tests/cdi</module>
         <module>sample-tests/lock-service</module>
         <module>compatibility</module>
+        <module>manual</module>
       </modules>
     </profile>
 

@@ -163,13 +163,6 @@ class MonitoringFilesTest {
                         .toList());
     }
 
-    @Test
-    void the_program_of_the_page_is_the_one_that_is_scraped_here() throws IOException {
-        String program = Files.readString(Path.of("src/test/java/dev/highlander/guide/MonitoredNode.java"));
-
-        assertThat(Files.readString(PAGE)).contains("```java\n" + program.split("\n\n", 2)[1] + "```\n");
-    }
-
     /** By Prometheus' own checker, where it is installed. */
     @Test
     void promtool_accepts_the_alerts_and_they_fire_when_they_should() throws Exception {

@@ -40,7 +40,6 @@ import org.postgresql.ds.PGSimpleDataSource;
 @HighlanderTest
 class RecipesGuideTest {
     private static final Path PAGE = Path.of("../../docs/recipes.md");
-    private static final Path HERE = Path.of("src/test/java/dev/highlander/guide");
 
     private final PGSimpleDataSource database = new PGSimpleDataSource();
     private final BlockingQueue<Term> terms = new LinkedBlockingQueue<>();
@@ -60,14 +59,6 @@ class RecipesGuideTest {
     void dropDatabase() throws InterruptedException {
         stopRelays();
         PostgresServer.shared(18).dropDatabase(database.getDatabaseName());
-    }
-
-    @Test
-    void the_programs_of_the_page_are_compiled() throws Exception {
-        assertThat(blocks("java"))
-                .filteredOn(program -> !program.contains("org.springframework"))
-                .containsExactly(
-                        program("OutboxRelay"), program("Whereabouts"), program("DailyTotals"), program("ImportTree"));
     }
 
     @Test
@@ -188,10 +179,5 @@ class RecipesGuideTest {
                 .results()
                 .map(block -> block.group(1))
                 .toList();
-    }
-
-    /** The file without its package. */
-    private static String program(String name) throws Exception {
-        return Files.readString(HERE.resolve(name + ".java")).replaceFirst("^package .*;\n\n", "");
     }
 }

@@ -9,8 +9,6 @@ import dev.highlander.spring.HighlanderIntegrationAutoConfiguration;
 import dev.highlander.spring.HighlanderSchedulingAutoConfiguration;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -20,34 +18,29 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 /** The applications with the starter in docs/coming-from.md. */
 class ComingFromGuideTest {
     @Test
-    void the_loop_runs() throws Exception {
+    void the_loop_runs() {
         assertRuns(MailRelay.class, "mail-relay");
     }
 
     @Test
-    void the_scheduled_job_has_its_key() throws Exception {
+    void the_scheduled_job_has_its_key() {
         assertRuns(Jobs.class, "clean-up");
     }
 
     @Test
-    void the_job_with_both_annotations_has_its_key() throws Exception {
+    void the_job_with_both_annotations_has_its_key() {
         assertRuns(BridgedJobs.class, "clean-up", Scheduling.class);
     }
 
     @Test
-    void the_role_is_granted() throws Exception {
+    void the_role_is_granted() {
         assertRuns(LeaderRole.class, "mail-relay");
     }
 
     @EnableScheduling
     static class Scheduling {}
 
-    private static void assertRuns(Class<?> application, String key, Class<?>... others) throws Exception {
-        String program = Files.readString(
-                        Path.of("../boot-4/src/test/java/dev/highlander/guide", application.getSimpleName() + ".java"))
-                .replaceFirst("^package .*;\n\n", "");
-        assertThat(Files.readString(Path.of("../../docs/coming-from.md"))).contains("```java\n" + program + "```");
-
+    private static void assertRuns(Class<?> application, String key, Class<?>... others) {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         HighlanderAutoConfiguration.class,

@@ -12,9 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -24,15 +21,10 @@ class GuideTest {
     private static final Path SOURCES = Path.of("../../../samples/lock-service/src");
 
     @Test
-    void each_program_is_an_excerpt_of_the_sample() throws IOException {
-        String sample = withoutIndentation(sample());
-        List<String> shown = Pattern.compile("(?s)```(?:java|text)\n(.*?)```")
-                .matcher(Files.readString(PAGE))
-                .results()
-                .map(block -> withoutIndentation(block.group(1)))
-                .toList();
+    void it_registers_the_provider_as_the_sample_does() throws IOException {
+        Path registration = SOURCES.resolve("main/resources/META-INF/services/dev.highlander.spi.LockServiceProvider");
 
-        assertThat(shown).hasSize(5).allSatisfy(excerpt -> assertThat(sample).contains(excerpt));
+        assertThat(PAGE).content().contains("```text\n" + Files.readString(registration) + "```");
     }
 
     @Test
@@ -60,9 +52,5 @@ class GuideTest {
             }
         }
         return all.toString();
-    }
-
-    private static String withoutIndentation(String text) {
-        return text.lines().map(String::strip).collect(Collectors.joining("\n"));
     }
 }

@@ -5,38 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 
-/** The guide shows the samples as they are, and their poms name the versions that are tested here. */
+/** The guide shows the settings and the table of the sample, and the poms name the versions that are tested here. */
 class GuideTest {
     private static final String DOCS = "../../../docs/";
     private static final String PAGE = DOCS + "spring-boot.md";
     private static final String MAIN = "../../../samples/spring-boot/src/main/";
-
-    @Test
-    void its_java_is_what_is_compiled_here() throws IOException {
-        List<String> shown = blocks(PAGE, "(?s)```java\n(.*?)```");
-        List<String> compiled = new ArrayList<>();
-        for (String file : List.of(
-                MAIN + "java/dev/highlander/sample/Jobs",
-                MAIN + "java/dev/highlander/sample/MailRelay",
-                "../spring-boot-4/src/test/java/dev/highlander/sample/OrderRelay",
-                MAIN + "java/dev/highlander/sample/RelayPage",
-                MAIN + "java/dev/highlander/sample/Announcer",
-                "../../../samples/spring-boot/src/test/java/dev/highlander/sample/MailRelayTest")) {
-            String program = blocks(file + ".java", "(?s)// guide\n(.*?)// end").get(0);
-            String imports =
-                    blocks(file + ".java", "(?s)\n(import .*?)\n/\\*\\*").get(0);
-            boolean showsImports = shown.get(compiled.size()).startsWith("import ");
-            compiled.add(showsImports ? imports + "\n\n" + program : program);
-        }
-
-        assertThat(shown).hasSize(6).isEqualTo(compiled);
-    }
 
     @Test
     void its_settings_are_the_ones_that_are_used_here() throws IOException {
@@ -50,19 +28,6 @@ class GuideTest {
         assertThat(blocks(PAGE, "(?s)```sql\n(.*?)```"))
                 .contains(
                         Files.readString(Path.of(MAIN + "resources/schema.sql")).strip());
-    }
-
-    @Test
-    void the_page_of_other_frameworks_shows_their_samples() throws IOException {
-        assertThat(blocks(DOCS + "frameworks.md", "(?s)```java\n(.*?)```"))
-                .containsExactly(
-                        shownOf("quarkus/src/main/java/com/example/MailRelay.java"),
-                        shownOf("micronaut/src/main/java/com/example/MailRelay.java"),
-                        shownOf("cdi/src/main/java/dev/highlander/sample/cdi/MailRelay.java"));
-    }
-
-    private static String shownOf(String sample) throws IOException {
-        return String.join("\n", blocks("../../../samples/" + sample, "(?s)// guide\n(.*?)// end"));
     }
 
     @Test

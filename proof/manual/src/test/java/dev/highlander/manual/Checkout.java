@@ -1,4 +1,4 @@
-package dev.highlander.guide;
+package dev.highlander.manual;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** The files of this repository, for tests that check all of them. */
 final class Checkout {
-    static final Path ROOT = Path.of("..");
+    static final Path ROOT = Path.of("../..");
 
     private Checkout() {}
 

@@ -1,4 +1,4 @@
-package dev.highlander.guide;
+package dev.highlander.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.highlander.guide;
+package dev.highlander.manual;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
