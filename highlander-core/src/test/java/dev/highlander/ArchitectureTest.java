@@ -127,6 +127,7 @@ class ArchitectureTest {
                 .extracting(JavaClass::getPackageName)
                 .containsOnly(
                         TOP,
+                        TOP + ".internal.log",
                         LOCK,
                         LOCK_KIT,
                         SUPERVISOR,

@@ -6,20 +6,16 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
 import dev.highlander.cli.input.PrintableText;
+import dev.highlander.internal.log.TypedLog;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Writes a log event as one line. A stack trace follows the line in text, and is a field in JSON. */
 final class LogEncoder extends EncoderBase<ILoggingEvent> {
     private static final byte[] NOTHING = {};
-    /** A line of core about one job. The job of an agent is named after its key. */
-    private static final Pattern ABOUT_A_JOB =
-            Pattern.compile("(?s)The job (.+?) ((?:is|has|skips|does|runs|tries) .*)");
 
     private final LogFormat format;
 
@@ -31,21 +27,21 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
     public byte[] encode(ILoggingEvent event) {
         IThrowableProxy thrown = event.getThrowableProxy();
         String stack = thrown == null ? "" : ThrowableProxyUtil.asString(thrown);
-        Matcher job = ABOUT_A_JOB.matcher(event.getFormattedMessage());
-        boolean isAboutJob = event.getLoggerName().equals(Logging.JOBS) && job.matches();
+        // The job of an agent is named after its key.
+        TypedLog.OfJob ofJob = LibraryLines.in(event, TypedLog.OfJob.class).orElse(null);
         if (format == LogFormat.JSON) {
             String line = JsonLine.of(
                     event.getInstant(),
                     event.getLevel().toString(),
                     event.getLoggerName(),
                     event.getFormattedMessage(),
-                    isAboutJob
-                            ? Map.of("thread", event.getThreadName(), "key", job.group(1))
+                    ofJob != null
+                            ? Map.of("thread", event.getThreadName(), "key", ofJob.job())
                             : Map.of("thread", event.getThreadName()),
                     stack);
             return (line + "\n").getBytes(StandardCharsets.UTF_8);
         }
-        String text = isAboutJob ? "highlander: " + job.group(1) + ": the job " + job.group(2) : text(event);
+        String text = ofJob != null ? "highlander: " + ofJob.job() + ": the job " + ofJob.predicate() : text(event);
         return (PrintableText.escaped(text) + "\n" + PrintableText.stack(stack)).getBytes(Charset.defaultCharset());
     }
 

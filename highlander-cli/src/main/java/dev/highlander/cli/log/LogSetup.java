@@ -10,6 +10,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.highlander.internal.log.TypedLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
+        TypedLog.writeWith(new LibraryLines());
         LogEncoder encoder = new LogEncoder(Logging.chosenFormat());
         encoder.setContext(context);
         encoder.start();
@@ -72,7 +74,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
      * programmers. The narrator reports the child instead if it stays stuck.
      */
     static boolean isToldOtherwise(ILoggingEvent event) {
-        return event.getMessage().contains(" ignored its kill. ");
+        return LibraryLines.in(event, TypedLog.IgnoredKill.class).isPresent();
     }
 
     /** Waits briefly for the queued lines. Nothing is logged afterwards. */

@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.internal.log.TypedLog;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -21,22 +22,26 @@ final class JobLog {
     }
 
     static void warn(String job, String text) {
-        warn("The job " + job + " " + text);
+        log(Level.WARNING, job, text);
+    }
+
+    private static void log(Level level, String job, String text) {
+        log(level, job, text, null);
+    }
+
+    private static void log(Level level, String job, String text, @Nullable Throwable cause) {
+        TypedLog.log(LOG, level, new TypedLog.OfJob(job, text), cause);
     }
 
     static void begins(String job, RunRecord run, Instant termBegan) {
         if (run.byHand()) {
-            LOG.log(Level.INFO, "The job " + job + " runs now, " + run.detail() + ".");
+            log(Level.INFO, job, "runs now, " + run.detail() + ".");
         } else if (run.attempt() > 1) {
-            LOG.log(
-                    Level.INFO,
-                    "The job " + job + " tries its tick of " + run.tick() + " again, for try " + run.attempt() + ".");
+            log(Level.INFO, job, "tries its tick of " + run.tick() + " again, for try " + run.attempt() + ".");
         } else if (run.tick().isBefore(termBegan)) {
-            LOG.log(
-                    Level.INFO,
-                    "The job " + job + " runs late for its tick of " + run.tick() + ", which no node has begun.");
+            log(Level.INFO, job, "runs late for its tick of " + run.tick() + ", which no node has begun.");
         } else {
-            LOG.log(Level.DEBUG, () -> "The job " + job + " runs for its tick of " + run.tick() + ".");
+            log(Level.DEBUG, job, "runs for its tick of " + run.tick() + ".");
         }
     }
 
@@ -44,7 +49,7 @@ final class JobLog {
         String ticks = ticks(entry);
         switch (entry.outcome()) {
             case RUNNING, SUCCEEDED, FAILED -> // the run's own thread has logged its error
-                LOG.log(Level.DEBUG, () -> "The job " + job + " has ended " + ticks + ": " + entry.outcome() + ".");
+                log(Level.DEBUG, job, "has ended " + ticks + ": " + entry.outcome() + ".");
             case TIMED_OUT ->
                 warn(
                         job,
@@ -73,11 +78,11 @@ final class JobLog {
     }
 
     static void failed(String job, RunRecord run, Throwable failure) {
-        LOG.log(Level.ERROR, "The job " + job + " has failed in " + ticks(run) + ".", failure);
+        log(Level.ERROR, job, "has failed in " + ticks(run) + ".", failure);
     }
 
     static void endedByInterrupt(String job, Throwable failure) {
-        LOG.log(Level.DEBUG, () -> "The job " + job + " has ended after its interrupt.", failure);
+        log(Level.DEBUG, job, "has ended after its interrupt.", failure);
     }
 
     static void overdue(String job, JobStatus status) {

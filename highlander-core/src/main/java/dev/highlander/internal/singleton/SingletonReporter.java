@@ -5,6 +5,7 @@ import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.Transition;
+import dev.highlander.internal.log.TypedLog;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
@@ -139,10 +140,9 @@ final class SingletonReporter {
                 : halting
                         ? "The key is lost, so this JVM halts before another node may start it, unless the child ends first."
                         : "The key is lost, so another node may start it meanwhile.";
-        error(
-                "the child " + child + " ignored its kill. " + then + cause
-                        + " Make it end when interrupted, or close what it waits for in a Term.onStop hook.",
-                null);
+        String text = key + ": the child " + child + " ignored its kill. " + then + cause
+                + " Make it end when interrupted, or close what it waits for in a Term.onStop hook.";
+        events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(text), null));
     }
 
     void broken(SingletonMachine.Action action, Throwable cause) {
