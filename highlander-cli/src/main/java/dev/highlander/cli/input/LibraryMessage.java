@@ -1,19 +1,15 @@
 package dev.highlander.cli.input;
 
-import java.util.regex.Pattern;
+import dev.highlander.cluster.internal.SettingsException;
 
-/** Rewrites a message of the library for the command line: methods become options. Quoted values stay as they were typed. */
+/** Gets a message of the library for the command line, with options in place of methods. */
 final class LibraryMessage {
-    private static final Pattern QUOTE_OR_METHOD =
-            Pattern.compile("\"[^\"]*\"|\\b(peers|dns|bind|insecure)\\((\\.\\.\\.)?\\)");
+    private static final SettingsException.Names OPTIONS = new SettingsException.Names(
+            "--bind", "--peers", "--dns", "--dns", "--secret-file or HIGHLANDER_SECRET", "--insecure");
 
     private LibraryMessage() {}
 
     static String of(IllegalArgumentException e) {
-        return QUOTE_OR_METHOD
-                .matcher(String.valueOf(e.getMessage()))
-                .replaceAll(found -> found.group(1) == null ? "$0" : "--$1")
-                .replace("a secret(...)", "--secret-file or HIGHLANDER_SECRET")
-                .replace(" or discovery(...)", "");
+        return e instanceof SettingsException wrong ? wrong.messageWith(OPTIONS) : String.valueOf(e.getMessage());
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.SettingsException;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
@@ -419,34 +420,35 @@ public final class ClusterBuilder {
     private Function<ClusterSession, List<Protocol>> tcp(HostPort own) {
         InetSocketAddress address = own.resolve("address to bind to");
         if (address.getAddress().isAnyLocalAddress()) {
-            throw new IllegalArgumentException("Other nodes can't connect to the address " + own
-                    + ". Give bind(...) an address of this machine that they can reach.");
+            throw new SettingsException(setting -> "Other nodes can't connect to the address " + own + ". Give "
+                    + setting.bind() + " an address of this machine that they can reach.");
         }
         List<InetSocketAddress> others = new ArrayList<>();
         boolean open = !address.getAddress().isLoopbackAddress();
         for (HostPort peer : peers) {
             List<InetSocketAddress> all = peer.resolveAll("peer", lookup);
             if (!open && all.stream().noneMatch(at -> at.getAddress().isLoopbackAddress())) {
-                throw new IllegalArgumentException(
-                        "The peer " + peer + " is on another machine, and could not answer to " + own
-                                + ". Give bind(...) an address of this machine that it can reach.");
+                throw new SettingsException(
+                        setting -> "The peer " + peer + " is on another machine, and could not answer to " + own
+                                + ". Give " + setting.bind() + " an address of this machine that it can reach.");
             }
             others.addAll(all);
         }
         if (open && secret == null && !insecure) {
-            throw new IllegalArgumentException(
-                    "The address " + own + " is open to other machines, and there is no secret. Anybody who"
-                            + " reaches it could take every key. Give a secret(...), or say insecure().");
+            throw new SettingsException(
+                    setting -> "The address " + own + " is open to other machines, and there is no secret. Anybody who"
+                            + " reaches it could take every key. Give " + setting.secret() + ", or say "
+                            + setting.insecure() + ".");
         }
         if (!names.isEmpty() || discovery != null) {
             if (!peers.isEmpty() || (!names.isEmpty() && discovery != null)) {
-                throw new IllegalArgumentException(
-                        "There are two ways to find nodes. Give only one of peers(...), dns(...) and discovery(...).");
+                throw new SettingsException(setting -> "There are two ways to find nodes. Give only one of "
+                        + setting.peers() + ", " + setting.lookUps() + ".");
             }
             if (bind == null) {
-                throw new IllegalArgumentException("Nodes that are found by dns(...) or discovery(...) are on other"
+                throw new SettingsException(setting -> "Nodes that are found by " + setting.lookUps() + " are on other"
                         + " machines, and could not answer to " + own
-                        + ". Give bind(...) an address of this machine that they can reach.");
+                        + ". Give " + setting.bind() + " an address of this machine that they can reach.");
             }
             Supplier<? extends Discovery> given = discovery;
             Function<ClusterSession, Discovery> fresh = given == null
@@ -456,9 +458,10 @@ public final class ClusterBuilder {
         }
         if (others.isEmpty()) {
             if (open) {
-                throw new IllegalArgumentException("This node listens at " + own + " for other machines, but has no way"
-                        + " to find them. Nodes like this never meet, and each runs everything. Give"
-                        + " peers(...), dns(...) or discovery(...). The first node may name itself.");
+                throw new SettingsException(
+                        setting -> "This node listens at " + own + " for other machines, but has no way"
+                                + " to find them. Nodes like this never meet, and each runs everything. Give "
+                                + setting.peers() + ", " + setting.lookUps() + ". The first node may name itself.");
             }
             searchedPorts(own).forEach(port -> others.add(port.resolve("port")));
         }

@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.SettingsException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -69,9 +70,11 @@ record HostPort(String host, int port) {
                     .map(address -> new InetSocketAddress(address, port))
                     .toList();
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(
-                    "The " + what + " \"" + this + "\" has a host name that can't be looked up. Correct it, or give the"
-                            + " address in numbers. If the name is unknown until its node runs, use dns(...).",
+            throw new SettingsException(
+                    setting -> "The " + what + " \"" + this
+                            + "\" has a host name that can't be looked up. Correct it, or give the"
+                            + " address in numbers. If the name is unknown until its node runs, use " + setting.dns()
+                            + ".",
                     e);
         }
     }
