@@ -153,7 +153,7 @@ final class JdbcService implements LockService {
             if (!first.isReached()) {
                 Problem why =
                         first.problem().orElseGet(() -> Problems.noReply(directory.toString(), Duration.ofSeconds(20)));
-                throw new LocksUnavailableException(Problems.ofVisitor(why).toString(), null);
+                throw new LocksUnavailableException(why.toString(), null);
             }
             Messages nodes = Visitors.messages(locks);
             return visit.with(nodes, locks.notes(), nodes.answerTime().orElseThrow());

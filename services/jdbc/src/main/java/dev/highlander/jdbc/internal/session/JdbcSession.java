@@ -12,6 +12,7 @@ import dev.highlander.jdbc.internal.sql.Identity;
 import dev.highlander.jdbc.internal.sql.MemoryDatabases;
 import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.RunId;
+import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.jdbc.internal.sql.TablePlace;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
@@ -333,7 +334,7 @@ public final class JdbcSession {
         boolean isReplace = asked.question instanceof Request.Replace;
         String uncertain = isReplace && Problems.isOutage(why) ? "The request may or may not be stored. " : "";
         RuntimeException failure = isLoad || isReplace
-                ? new LocksUnavailableException(uncertain + Problems.ofVisitor(why), null)
+                ? new LocksUnavailableException(uncertain + why, null)
                 : new IllegalStateException(why.toString());
         telling.execute(() -> asked.reply.completeExceptionally(failure));
     }
@@ -384,19 +385,23 @@ public final class JdbcSession {
         boolean isKnown =
                 next.equals(unreadNotes) || (problem != null && problem.code().equals(next.code()));
         if (!isKnown) {
-            LOG.log(Level.WARNING, "{0}", next);
+            LOG.log(Level.WARNING, "{0}", shown(next));
         }
         problem = next;
         lastFailure = next;
+    }
+
+    private Problem shown(Problem failure) {
+        return identity.name().equals(TableDirectory.VISITOR) ? failure : Problems.ofNode(failure);
     }
 
     private Condition present() {
         if (protocol.isReady()) {
             firstWait = null;
             return new Condition(
-                    Condition.Phase.READY, Optional.ofNullable(unreadNotes == null ? warning : unreadNotes));
+                    Condition.Phase.READY, Optional.ofNullable(unreadNotes == null ? warning : shown(unreadNotes)));
         }
-        Problem present = problem == null ? firstWait : problem;
+        Problem present = problem == null ? firstWait : shown(problem);
         if (present == null) {
             return Condition.connecting();
         }

@@ -57,7 +57,7 @@ final class JobLink {
         final transient Problem problem;
 
         Failure(Kind kind, Problem problem, @Nullable Throwable cause) {
-            super(Problems.ofVisitor(problem).toString(), cause);
+            super(problem.toString(), cause);
             this.kind = kind;
             this.problem = problem;
         }

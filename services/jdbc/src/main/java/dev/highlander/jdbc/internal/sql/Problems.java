@@ -19,7 +19,7 @@ public final class Problems {
 
     private static final String GRANTS = "select, insert, update and delete on Highlander's tables";
     private static final String PRINTER = "\"highlander schema --database NAME\"";
-    private static final String RETRIES = " This node tries again by itself.";
+
     private static final String SCHEMA_SETTING =
             "schema(...) in Java, highlander.jdbc.schema in Spring Boot, or --jdbc-schema";
 
@@ -63,32 +63,31 @@ public final class Problems {
                 new Problem(
                         "TOO_MANY_CONNECTIONS",
                         database + " has reached a limit" + said,
-                        "Raise that limit, or make the pools smaller." + RETRIES);
+                        "Raise that limit, or make the pools smaller.");
             case NO_DATABASE ->
                 new Problem(
                         "NO_DATABASE",
                         "The server at " + where + " can't open that database" + said,
-                        "Correct its name in the URL, create it, or grant this user access." + RETRIES);
+                        "Correct its name in the URL, create it, or grant this user access.");
             case READ_ONLY ->
                 new Problem("READ_ONLY", database + " is read-only" + said, "Connect to the primary server.");
             case LOCKED ->
                 new Problem(
                         "LOCKED",
                         "Another transaction locks rows or tables of Highlander at " + where + said,
-                        "Commit or end that transaction, or find out why commits stall." + RETRIES);
+                        "Commit or end that transaction, or find out why commits stall.");
             case REFUSED ->
                 new Problem(
                         "STATEMENT_REFUSED",
                         database + " refuses a statement" + said,
                         "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
             case UNREACHABLE ->
-                new Problem(
-                        "UNREACHABLE", database + " is unreachable" + said, "Start it, or correct the URL." + RETRIES);
+                new Problem("UNREACHABLE", database + " is unreachable" + said, "Start it, or correct the URL.");
             case UNDONE, DUPLICATE, OTHER ->
                 new Problem(
                         "DATABASE_ERROR",
                         database + " or its driver reports an error" + said,
-                        "Look for the cause in the log of the database." + RETRIES);
+                        "Look for the cause in the log of the database.");
         };
     }
 
@@ -185,7 +184,7 @@ public final class Problems {
                 "LOCKED",
                 "Highlander can't " + verb + " the drains and pauses, because another transaction locks the table"
                         + " highlander_note: " + text(e) + ".",
-                "Commit or end that transaction." + RETRIES);
+                "Commit or end that transaction.");
     }
 
     static Problem jobsDenied(String user, SQLException e, String sql) {
@@ -274,7 +273,7 @@ public final class Problems {
         return new Problem(
                 "NO_REPLY",
                 "The database at " + where + " sent no reply within " + DurationText.of(limit) + ".",
-                "Look for locks, load and network faults there." + RETRIES);
+                "Look for locks, load and network faults there.");
     }
 
     static Problem noSchema(String schema) {
@@ -294,9 +293,11 @@ public final class Problems {
                         + "\") returns" + (schema == null ? "." : ", in the schema " + schema + "."));
     }
 
-    /** Removes the promise of a retry from the remedy, because a program that is not a node does not retry. */
-    public static Problem ofVisitor(Problem problem) {
-        return new Problem(problem.code(), problem.what(), problem.remedy().replace(RETRIES, ""));
+    /** Adds the promise of a retry to a temporary problem. Only a node may give it, because other programs do not retry. */
+    public static Problem ofNode(Problem problem) {
+        return isTemporary(problem)
+                ? new Problem(problem.code(), problem.what(), problem.remedy() + " This node tries again by itself.")
+                : problem;
     }
 
     /**

@@ -253,7 +253,7 @@ public final class TableDirectory {
     }
 
     private static LocksUnavailableException unavailable(Problem problem, Throwable cause) {
-        return new LocksUnavailableException(Problems.ofVisitor(problem).toString(), cause);
+        return new LocksUnavailableException(problem.toString(), cause);
     }
 
     private boolean isAlive(Row row, long now) {
