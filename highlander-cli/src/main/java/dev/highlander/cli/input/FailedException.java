@@ -1,5 +1,7 @@
 package dev.highlander.cli.input;
 
+import org.jspecify.annotations.Nullable;
+
 /** Ends the command with an exit status and a message that includes the remedy. */
 public final class FailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -7,7 +9,11 @@ public final class FailedException extends RuntimeException {
     private final int status;
 
     public FailedException(int status, String message) {
-        super(message, null, false, false);
+        this(status, message, null);
+    }
+
+    public FailedException(int status, String message, @Nullable Throwable cause) {
+        super(message, cause, false, false);
         this.status = status;
     }
 

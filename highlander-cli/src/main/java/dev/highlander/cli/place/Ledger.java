@@ -9,6 +9,8 @@ import dev.highlander.postgres.PostgresRuns;
 import dev.highlander.postgres.PostgresRuns.Run;
 import dev.highlander.postgres.UnavailableException;
 import dev.highlander.postgres.internal.provider.PostgresService;
+import dev.highlander.postgres.internal.session.LedgerProblems;
+import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.spi.LockService;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +50,9 @@ public final class Ledger {
 
     /** Whether {@link #history} has failed only because the namespace has no ledger. */
     public static boolean isAbsent(FailedException failure) {
-        return String.valueOf(failure.getMessage()).contains("[NO_LEDGER]");
+        return failure.getCause() instanceof UnavailableException unavailable
+                && unavailable.getCause() instanceof RefusedException refused
+                && refused.problem().code().equals(LedgerProblems.NO_LEDGER);
     }
 
     private List<Run> runsOf(List<LedgerTerm> terms, Consumer<String> gap) {

@@ -219,7 +219,7 @@ final class Overview {
 
     /** Each roll call finds the same silent nodes, and one line about them is enough. */
     private void add(String gap) {
-        if (gaps.stream().noneMatch(known -> known.startsWith(gap))) {
+        if (!reader.covers(gap) && !gaps.contains(gap)) {
             gaps.add(gap);
         }
     }

@@ -226,7 +226,7 @@ public final class Place {
         try {
             return call.call();
         } catch (LocksUnavailableException e) {
-            throw new FailedException(ExitStatus.UNAVAILABLE, String.valueOf(e.getMessage()));
+            throw new FailedException(ExitStatus.UNAVAILABLE, String.valueOf(e.getMessage()), e);
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(e);
         } catch (UnsupportedOperationException e) {

@@ -1,5 +1,6 @@
 package dev.highlander.cli.report;
 
+import dev.highlander.internal.singleton.Endings;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Namespace;
 import java.time.Instant;
@@ -68,11 +69,11 @@ public final class HistoryText {
 
     /** The ledger calls a term clean if its child had stopped in time. People would read that as a success. */
     private static String outcome(Row row) {
-        return switch (row.reason().orElse("")) {
-            case "failed", "start failed", "timed out", "no progress", "crash loop" -> "failed";
-            case "skipped" -> "skipped";
-            default -> row.outcome();
-        };
+        String ending = row.reason().orElse("");
+        if (Endings.isFailure(ending)) {
+            return "failed";
+        }
+        return ending.equals(Endings.SKIPPED) ? "skipped" : row.outcome();
     }
 
     private static String seconds(Instant at) {

@@ -7,6 +7,7 @@ import dev.highlander.TermStart;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.TimedChild.TimedOutException;
 import dev.highlander.internal.job.CommandRuns;
+import dev.highlander.internal.singleton.Endings;
 import dev.highlander.internal.singleton.SingletonRunner;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.JobRecords;
@@ -75,7 +76,7 @@ public final class RunRecorder {
             Optional<String> done = earlier == null ? Optional.empty() : earlier.done(term.key());
             if (done.isPresent()) {
                 write(Duration.ZERO, () -> runs(term).ifPresent(runs -> runs.skip(term, job.tick())));
-                SingletonRunner.nameEnding(term, "skipped");
+                SingletonRunner.nameEnding(term, Endings.SKIPPED);
                 return new SkippedChild(done.get());
             }
             Recorded recorded = new Recorded(term);
@@ -166,7 +167,7 @@ public final class RunRecorder {
         public CompletionStage<?> ended(Exit exit, Optional<StopReason> asked) {
             Outcome outcome = outcome(exit, asked.isPresent());
             if (outcome == Outcome.TIMED_OUT) {
-                SingletonRunner.nameEnding(term, "timed out");
+                SingletonRunner.nameEnding(term, Endings.TIMED_OUT);
             }
             CompletableFuture<Void> writing = new CompletableFuture<>();
             written = writing;

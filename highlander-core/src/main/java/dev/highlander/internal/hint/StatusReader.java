@@ -137,6 +137,12 @@ public final class StatusReader {
         return attendance == null ? new Attendance(survey().living(), List.of(), Map.of()) : attendance;
     }
 
+    /** Whether {@code gap} of a later reading adds nothing to this one, as when its roll call finds the same silent nodes. */
+    public boolean covers(String gap) {
+        return gaps.contains(gap)
+                || (attendance != null && Sentences.silence(attendance.silent()).equals(Optional.of(gap)));
+    }
+
     public Status status() {
         return new Status(keys, new KnownStandstills(standstills, Set.of()).all(), gaps);
     }

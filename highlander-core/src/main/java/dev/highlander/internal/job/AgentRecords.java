@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * Any later holder writes the record without that mark. So only the last holder can declare a job removed, and a dead agent never does.
  */
 public final class AgentRecords {
-    /** The schedule that readers show for a removed job. */
+    /** The schedule that readers show for a removed job. It is part of the format of their JSON. */
     public static final String REMOVED = "removed";
 
     /** The record with this text shows that the namespace has had an agent. Otherwise a status need not ask for any. */

@@ -25,8 +25,11 @@ import java.util.function.UnaryOperator;
  * <p>All methods block, and throw {@link LocksUnavailableException} if the store gives no answer.
  */
 public final class CommandRuns {
-    /** The schedule in a command's record begins with this. */
+    /** The schedule in a command's record begins with this. It is part of the format. */
     public static final String ONCE_PER = "--once-per ";
+
+    /** The detail of a run that was skipped for {@code --once-per}. It is part of the format. */
+    static final String ALREADY_SUCCEEDED = "already succeeded";
 
     private static final int MOST_TRIES = 10;
 
@@ -83,7 +86,7 @@ public final class CommandRuns {
                 false,
                 term.node(),
                 term.token(),
-                "already succeeded");
+                ALREADY_SUCCEEDED);
         change(term, found -> {
             JobRecord record = entered(found, term);
             List<RunRecord> history = new ArrayList<>(record.history());

@@ -36,9 +36,15 @@ import java.util.stream.Collectors;
  * @param unasked says which setting would store records, if there is no store because nobody has asked for one
  * @param gaps sentences that say why jobs may be missing
  * @param hasAgents whether the store shows that the namespace has had an agent
+ * @param damaged the keys under which the records that can't be read are listed
  */
 public record History(
-        List<JobStatus> jobs, boolean stored, Optional<Problem> unasked, List<String> gaps, boolean hasAgents) {
+        List<JobStatus> jobs,
+        boolean stored,
+        Optional<Problem> unasked,
+        List<String> gaps,
+        boolean hasAgents,
+        Set<Key> damaged) {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
     private static final int BATCH = 40;
@@ -90,11 +96,11 @@ public record History(
         for (JobStatus job : jobs) {
             if (matches(key, job.key()) && matches(name, Key.of(job.name())) && (key.isPresent() || !isRemoved(job))) {
                 wanted.add(job);
-            } else {
-                job.problem().filter(KnownJobs::isDamage).ifPresent(more::add);
+            } else if (damaged.contains(job.key())) {
+                job.problem().ifPresent(more::add);
             }
         }
-        return new History(wanted, stored, unasked, more, hasAgents);
+        return new History(wanted, stored, unasked, more, hasAgents, damaged);
     }
 
     /** Whether the job has left the file of the agent that held it last. */
@@ -202,7 +208,8 @@ public record History(
                     unstored.isEmpty(),
                     unstored.filter(why -> !JobLog.isUnwanted(why)),
                     List.copyOf(gaps),
-                    known.hasAgents());
+                    known.hasAgents(),
+                    known.damaged());
         }
     }
 }

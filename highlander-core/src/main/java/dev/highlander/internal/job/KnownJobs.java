@@ -22,9 +22,6 @@ final class KnownJobs {
     /** A reader knows neither the grace nor the lease of the nodes, so it allows for a takeover with their defaults. */
     private static final long SLACK_MILLIS = Duration.ofMinutes(1).toMillis();
 
-    private static final String DAMAGED =
-            " can't be read. It is damaged, or a later version wrote it. Delete it if no node uses it.";
-
     private record Known(JobRecord record, Stamp stamp, boolean stored, Optional<String> problem) {}
 
     private final Map<String, Known> byId = new HashMap<>();
@@ -32,6 +29,7 @@ final class KnownJobs {
     /** The ids of the jobs that have left their job file, unless a node is known to have them. */
     private final Set<String> removed = new HashSet<>();
 
+    private final Set<Key> damaged = new HashSet<>();
     private boolean hasAgents;
 
     /** Takes a text of the store. A text that can't be read becomes a job that is named after its id. */
@@ -50,7 +48,9 @@ final class KnownJobs {
                 .filter(each -> each.record.id().equals(id))
                 .orElseGet(() -> {
                     String name = JobRecord.fitted(id);
-                    String problem = "The stored record " + name + DAMAGED;
+                    String problem = "The stored record " + name
+                            + " can't be read. It is damaged, or a later version wrote it. Delete it if no node uses it.";
+                    damaged.add(Key.of(name));
                     return new Known(JobRecord.blank(Key.of(name), name), Stamp.NONE, true, Optional.of(problem));
                 });
         byId.put(id, known);
@@ -60,9 +60,9 @@ final class KnownJobs {
         return hasAgents;
     }
 
-    /** Whether {@code problem} is that of a record whose job is unknown. */
-    static boolean isDamage(String problem) {
-        return problem.endsWith(DAMAGED);
+    /** The keys under which the records that can't be read are listed. */
+    Set<Key> damaged() {
+        return Set.copyOf(damaged);
     }
 
     /** Takes any text that a node has sent. Returns the id of the record in it. */

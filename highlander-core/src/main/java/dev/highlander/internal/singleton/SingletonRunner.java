@@ -37,7 +37,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -558,7 +557,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         }
     }
 
-    /** Gives the words with which a ledger records the end of {@code term}, in place of the reason's name. */
+    /** Gives one of the {@link Endings}, with which a ledger records the end of {@code term}, in place of the reason's name. */
     public static void nameEnding(Term term, String words) {
         if (term instanceof HeldTerm held) {
             held.nameEnding(words);
@@ -569,7 +568,7 @@ public final class SingletonRunner implements Child, LocalSingleton {
         ChildUnderTerm present = child;
         Optional<String> named =
                 present == null ? Optional.empty() : present.term().ending();
-        return named.orElse(why.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        return named.orElse(Endings.of(why));
     }
 
     private void endTerm() {

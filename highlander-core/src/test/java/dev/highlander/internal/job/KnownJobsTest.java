@@ -75,7 +75,7 @@ class KnownJobsTest {
         known.stored(ID, sample.substring(0, 30));
 
         assertThat(only().name()).isEqualTo(ID);
-        History all = new History(List.of(only()), true, Optional.empty(), List.of(), false);
+        History all = new History(List.of(only()), true, Optional.empty(), List.of(), false, known.damaged());
         assertThat(all.only(Optional.of(KEY), Optional.empty()).gaps())
                 .singleElement()
                 .asString()

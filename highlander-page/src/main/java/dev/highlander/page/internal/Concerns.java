@@ -2,6 +2,7 @@ package dev.highlander.page.internal;
 
 import dev.highlander.Standstill;
 import dev.highlander.internal.hint.Sentences;
+import dev.highlander.internal.singleton.Endings;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Condition;
@@ -175,7 +176,7 @@ final class Concerns {
     private void addGone(KeyView key) {
         String reason =
                 key.terms().stream().findFirst().flatMap(TermView::reason).orElse("");
-        if (!reason.equals("completed") && !reason.equals("skipped")) {
+        if (!Endings.isDone(reason)) {
             add(
                     key,
                     Level.WARNING,

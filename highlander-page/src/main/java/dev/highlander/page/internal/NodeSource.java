@@ -47,9 +47,7 @@ public record NodeSource(Highlander highlander) implements Source {
             jobs = history.jobs();
             stored = history.stored();
 
-            history.gaps().stream()
-                    .filter(gap -> status.gaps().stream().noneMatch(known -> known.startsWith(gap)))
-                    .forEach(gaps::add);
+            history.gaps().stream().filter(gap -> !reader.covers(gap)).forEach(gaps::add);
         } catch (LocksUnavailableException e) {
             gaps.add("Only the jobs of this node are shown. " + e.getMessage());
         }

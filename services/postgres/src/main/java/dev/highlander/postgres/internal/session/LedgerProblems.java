@@ -9,6 +9,8 @@ import java.util.List;
 
 /** The problems of sessions with a ledger, each with its remedy. */
 public final class LedgerProblems {
+    public static final String NO_LEDGER = "NO_LEDGER";
+
     private LedgerProblems() {}
 
     /** This node has no ledger, but the namespace has one. */
@@ -131,14 +133,14 @@ public final class LedgerProblems {
 
     public static Problem noHistory(String name) {
         return new Problem(
-                "NO_LEDGER",
+                NO_LEDGER,
                 "There is no table " + name + " in this database, so no history of this namespace is kept.",
                 "Give all nodes of the namespace the ledger: ledger() in the library, --ledger on the command line.");
     }
 
     public static Problem noNotes(Namespace namespace) {
         return new Problem(
-                "NO_LEDGER",
+                NO_LEDGER,
                 "There is no table " + LedgerTable.nameOf(namespace) + " in this database, so no note can be stored.",
                 "Give all nodes of the namespace the ledger: ledger() in the library, --ledger on the command line.");
     }

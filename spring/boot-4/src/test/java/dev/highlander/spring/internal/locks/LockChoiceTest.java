@@ -33,7 +33,7 @@ class LockChoiceTest {
     void its_own_url_goes_before_all_databases_of_the_application() {
         assertThat(choose(null, "postgres://x/y", "b", facts(List.of(POSTGRES), List.of("a", "b"), "a")))
                 .isEqualTo(new LockChoice.Postgres(
-                        "highlander.postgres.url", new ApplicationDatabase("postgres://x/y", null, null)));
+                        "highlander.postgres.url", true, new ApplicationDatabase("postgres://x/y", null, null)));
     }
 
     @Test
@@ -60,7 +60,7 @@ class LockChoiceTest {
     @Test
     void what_boot_connects_to_needs_no_data_source() {
         assertThat(choose(LockService.POSTGRES, "", " ", facts(List.of(POSTGRES), List.of(), null)))
-                .isEqualTo(new LockChoice.Postgres("the application", POSTGRES));
+                .isEqualTo(new LockChoice.Postgres("the application", false, POSTGRES));
     }
 
     @Test

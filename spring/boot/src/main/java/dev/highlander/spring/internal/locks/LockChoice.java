@@ -8,8 +8,13 @@ import java.util.Optional;
 
 /** Chooses the database of the locks if {@link LockProperties} have no URL. It opens nothing. */
 sealed interface LockChoice {
-    /** A Postgres database that is known by its URL. {@code origin} names the setting in messages. */
-    record Postgres(String origin, ApplicationDatabase database) implements LockChoice {}
+    /**
+     * A Postgres database that is known by its URL.
+     *
+     * @param origin names the setting in messages
+     * @param isOurs whether that setting is a property of Highlander
+     */
+    record Postgres(String origin, boolean isOurs, ApplicationDatabase database) implements LockChoice {}
 
     /** The database behind the data source bean {@code name}. */
     record FromDataSource(String name) implements LockChoice {}
@@ -29,7 +34,7 @@ sealed interface LockChoice {
         boolean tables = properties.locks() == LockService.JDBC;
         String url = properties.postgres().url();
         if (!tables && url != null && !url.isBlank()) {
-            return new Postgres("highlander.postgres.url", new ApplicationDatabase(url, null, null));
+            return new Postgres("highlander.postgres.url", true, new ApplicationDatabase(url, null, null));
         }
         String named = properties.postgres().dataSource();
         if (named != null && !named.isBlank()) {
@@ -48,7 +53,7 @@ sealed interface LockChoice {
         if (tables) {
             throw LockProblems.noDataSource();
         }
-        return new Postgres("the application", theOnly(facts.databases));
+        return new Postgres("the application", false, theOnly(facts.databases));
     }
 
     private static ApplicationDatabase theOnly(List<ApplicationDatabase> databases) {

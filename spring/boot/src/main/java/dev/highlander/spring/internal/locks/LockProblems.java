@@ -163,10 +163,10 @@ public final class LockProblems {
                 null);
     }
 
-    static SetupException badPostgres(String origin, IllegalArgumentException why) {
+    static SetupException badPostgres(String origin, boolean isOurs, IllegalArgumentException why) {
         return problem(
                 "Highlander can't keep its locks in the Postgres of " + origin + ": " + why.getMessage(),
-                origin.startsWith("highlander.")
+                isOurs
                         ? "Correct " + origin + ", or the other properties under highlander.postgres."
                         : "Correct that setting, or set highlander.postgres.url to another Postgres.",
                 why);

@@ -111,7 +111,7 @@ public final class LocksFactory {
         }
         LockChoice choice = LockChoice.of(properties, facts());
         return choice instanceof LockChoice.Postgres found
-                ? postgres(found.origin(), found.database())
+                ? postgres(found.origin(), found.isOurs(), found.database())
                 : ofDataSource(((LockChoice.FromDataSource) choice).name());
     }
 
@@ -126,7 +126,7 @@ public final class LocksFactory {
         LockSettings settings = lockProperties.settings(provider.name());
         if (provider.name().equals("postgres")) {
             // Bypass the provider, which takes no driver properties: the locks must connect as the tick table does.
-            return postgres(lockProperties.origin(), new ApplicationDatabase(url, null, null));
+            return postgres(lockProperties.origin(), true, new ApplicationDatabase(url, null, null));
         }
         if (provider.name().equals("jdbc")) {
             InitializedDatabase.await(beans); // the URL may be that of the application's database
@@ -196,12 +196,12 @@ public final class LocksFactory {
         }
     }
 
-    private Locks postgres(String origin, ApplicationDatabase database) {
+    private Locks postgres(String origin, boolean isOurs, ApplicationDatabase database) {
         PostgresService postgres = postgres();
         try {
             return postgres.open(database);
         } catch (IllegalArgumentException e) {
-            throw LockProblems.badPostgres(origin, e);
+            throw LockProblems.badPostgres(origin, isOurs, e);
         }
     }
 
@@ -289,7 +289,7 @@ public final class LocksFactory {
         }
         // The bean may wrap Boot's own data source, for example for tracing.
         if (databases.size() == 1 && JdbcUrls.isPostgres(databases.get(0).url())) {
-            return postgres("the application", databases.get(0));
+            return postgres("the application", false, databases.get(0));
         }
         throw LockProblems.hiddenSettings(
                 dataSource, ClassUtils.getUserClass(source).getName());
@@ -299,7 +299,7 @@ public final class LocksFactory {
         try {
             return postgres.open(source);
         } catch (IllegalArgumentException e) {
-            throw LockProblems.badPostgres("the data source \"" + name + "\"", e);
+            throw LockProblems.badPostgres("the data source \"" + name + "\"", false, e);
         }
     }
 

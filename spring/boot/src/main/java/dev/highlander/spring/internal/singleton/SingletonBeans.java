@@ -127,7 +127,7 @@ final class SingletonBeans {
     }
 
     private static String inSentence(String origin) {
-        return "t" + origin.substring(1);
+        return Character.toLowerCase(origin.charAt(0)) + origin.substring(1);
     }
 
     /** Wraps the child only to check it, so that a mistake fails the application's start. */
