@@ -7,6 +7,7 @@ import dev.highlander.lock.Key;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +50,7 @@ public record JobDefinition(
     /** The settings of a scheduled command. See {@link JobSpec}. */
     public record Timing(
             Schedule schedule,
+            ZoneId zone,
             Optional<Duration> timeLimit,
             int retries,
             Duration retryPause,

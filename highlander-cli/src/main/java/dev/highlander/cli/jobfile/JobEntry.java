@@ -135,8 +135,10 @@ final class JobEntry {
         if (own.get(Setting.RETRY_PAUSE).isPresent() && !source(Setting.RETRIES).has(Setting.RETRIES)) {
             refuse(Setting.RETRY_PAUSE, "has no meaning without retries. Give both, or remove it.");
         }
+        ZoneId zone = get(Setting.ZONE).orElse(ZoneId.of("UTC"));
         return new JobDefinition.Timing(
-                hashed(Schedule.cron(expression, get(Setting.ZONE).orElse(ZoneId.of("UTC")))),
+                hashed(Schedule.cron(expression, zone)),
+                zone,
                 hashed(limit(Setting.TIME_LIMIT)),
                 retries,
                 hashed(get(Setting.RETRY_PAUSE).filter(pause -> retries > 0).orElse(Values.STANDARD.retryPause())),

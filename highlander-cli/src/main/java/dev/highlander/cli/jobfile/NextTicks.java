@@ -25,14 +25,13 @@ public final class NextTicks {
                             .orElse("daemon"))
                     .append(job.user().map(user -> ", as " + user).orElse(""))
                     .append('\n');
-            job.timing().ifPresent(timing -> ticks(timing.schedule(), now, text));
+            job.timing().ifPresent(timing -> ticks(timing.schedule(), timing.zone(), now, text));
         }
         return text.toString();
     }
 
-    private static void ticks(Schedule schedule, Instant now, StringBuilder text) {
-        String name = schedule.toString(); // ends with the zone
-        DateTimeFormatter time = TIME.withZone(ZoneId.of(name.substring(name.lastIndexOf(' ') + 1)));
+    private static void ticks(Schedule schedule, ZoneId zone, Instant now, StringBuilder text) {
+        DateTimeFormatter time = TIME.withZone(zone);
         Optional<Instant> tick = schedule.next(now);
         if (tick.isEmpty()) {
             text.append("  never, because the zone skips this time\n");
