@@ -144,6 +144,7 @@ class StartAndHistoryTest {
         a.close();
 
         assertThat(mayEnd.availablePermits()).isOne();
+        assertThat(ask(url, "history").toString()).contains("billing/invoices").doesNotContain("NO_LEDGER");
         ask(url, "history", "--key", "billing", "--succeeded-within", "26h").has(0, "billing/invoices succeeded at");
         ask(url, "history", "--key", "biling", "--succeeded-within", "26h")
                 .has(1, "No job with the key biling", "Did you mean billing?");

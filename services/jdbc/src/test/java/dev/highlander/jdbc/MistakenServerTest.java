@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.jdbc.internal.sql.Problems;
+import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Node;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -104,6 +106,21 @@ final class MistakenServerTest {
     void each_error_has_its_own_condition(String what, String state, int number, String condition) {
         assertThat(firstProblem(StandIn.throwing(new SQLException(what, state, number))))
                 .isEqualTo(condition);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"57P03, false, true", "57P03, true, false", "28000, false, false"})
+    void only_a_node_with_a_temporary_problem_promises_to_try_again(String state, boolean isVisitor, boolean promises) {
+        try (JdbcLocks locks = JdbcLocks.builder()
+                .node(Node.named(isVisitor ? TableDirectory.VISITOR : "a"))
+                .dataSource(StandIn.throwing(new SQLException("no", state)))
+                .connect()) {
+            Condition condition =
+                    Nodes.awaitCondition(locks, now -> now.problem().isPresent());
+
+            assertThat(condition.problem().orElseThrow().remedy().contains("tries again"))
+                    .isEqualTo(promises);
+        }
     }
 
     private static String firstProblem(DataSource source) {
