@@ -4,19 +4,22 @@
 # process in the command's control group or process id namespace, until none is left. The "wrapper" is highlander itself.
 #
 # It writes no file, so it works on a read-only file system.
-# It needs a POSIX shell, grep -z, sleep with fractions, and awk if there is one. Times are hundredths of a second of
+# It needs a POSIX shell, grep -z, and sleep with fractions. Times are hundredths of a second of
 # /proc/uptime, a clock that goes on while the machine is suspended.
 #
 # A shell ends when it can't start a process, and a command may have taken all that there may be. So "command eval" starts
 # them: it ends in the place of the shell. Some shells read no further line of this script after that, so the rest is in
 # functions.
+#
+# shellcheck shell=sh
+# shellcheck disable=SC2317 # ShellCheck does not see the calls in "command eval"
 trap '' HUP INT QUIT TERM TSTP TTIN TTOU PIPE ALRM USR1 USR2
 cd /
 set -f
 
 # Sets now to the uptime. In an LXC container it may have one decimal, or none.
 now() {
-  if read -r now now_idle </proc/uptime; then
+  if read -r now _ </proc/uptime; then
     now_decimals=${now#"${now%%.*}"}
     now_decimals=${now_decimals#.}00
     now=${now%%.*}${now_decimals%"${now_decimals#??}"}
@@ -33,6 +36,7 @@ now() {
 
 # Sleeps for $1 hundredths of a second. Fails if no process can be started for that, or if the sleep is killed.
 nap() {
+  # shellcheck disable=SC2034 # used in the eval
   nap_rest=0$(($1 % 100))
   command eval 'sleep "$(($1 / 100)).${nap_rest#"${nap_rest%??}"}" >/dev/null'
 }
@@ -52,10 +56,12 @@ each() {
   fi
 }
 
+# shellcheck disable=SC2086 # $1 is a pattern
 marked_of() {
   grep -lF -e "Max file locks            $mark" /proc/$1/limits
 }
 
+# shellcheck disable=SC2013,SC2086 # patterns, and paths without spaces
 carriers_of() {
   if [ -n "$mark" ]; then
     grep -lzF -e "$cookie" -e "Max file locks            $mark" /proc/$1/environ /proc/$1/limits
@@ -101,12 +107,18 @@ find_carriers() {
   set -f
 }
 
-stats_of() {
-  cat /proc/$1/stat
+# Reads status, because a process can forge a line of stat by a line break in its name.
+# shellcheck disable=SC2086 # $1 is a pattern
+with_parent() {
+  grep -lx "PPid:[[:space:]]*$parent" /proc/$1/status
 }
 
 children_of() {
-  each stats_of | awk -v root="$1" '{ pid = $1; sub(/^.*\) /, ""); if ($2 == root) print pid }'
+  parent=$1
+  for child in $(each with_parent); do
+    child=${child#/proc/}
+    echo "${child%/status}"
+  done
 }
 
 # Kills the marked processes, except the wrapper, which bears the mark too.
@@ -124,7 +136,12 @@ kill_marked() {
 
 # The state is that of the main thread. The 18th field from there on is the number of threads: others may run on.
 lives() {
-  read -r lives_pid lives_rest <"/proc/$1/stat" || return 1
+  lives_rest=
+  while read -r lives_line; do
+    lives_rest=$lives_line # the fields follow the name, which may have line breaks
+  done <"/proc/$1/stat"
+  [ -n "$lives_rest" ] || return 1
+  # shellcheck disable=SC2086 # a list of fields
   set -- ${lives_rest##*) }
   case $1 in
   [ZX]) [ "${18}" -gt 1 ] ;;
@@ -223,6 +240,7 @@ kill_command() {
     add_tree "$command"
     doomed="$doomed$tree"
   fi
+  # shellcheck disable=SC2086 # a list of ids
   kill -KILL $tree
   command=
   if [ -n "$mark" ]; then
@@ -256,6 +274,7 @@ sweep() {
       fi
     done
     if [ -n "$sweep_pids" ]; then
+      # shellcheck disable=SC2086 # a list of ids
       kill -KILL $sweep_pids
     fi
     if kill_group || [ -n "$sweep_pids" ]; then
@@ -312,7 +331,7 @@ time_out() {
     rest=$(($1 - now))
     if ! nap $((rest < 200 ? rest : 200)); then
       rest=0
-      while [ $rest -lt 500 ]; do # some milliseconds
+      while [ "$rest" -lt 500 ]; do # some milliseconds
         now
         rest=$((rest + 1))
       done
@@ -339,6 +358,7 @@ arm() {
 }
 
 mark=
+# shellcheck disable=SC2153 # the wrapper sets it
 cookie=$MARK
 case $(grep -lzF -e "$cookie" /proc/$$/environ) in
 /proc/*) ;;
