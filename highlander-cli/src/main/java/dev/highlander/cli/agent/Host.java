@@ -4,8 +4,11 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.jobfile.EnvironmentFile;
 import dev.highlander.cli.jobfile.JobDefinition;
+import dev.highlander.cli.jobfile.RootOnly;
 import dev.highlander.cli.run.Program;
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,14 +16,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Finds out how a job runs on this machine. One instance serves one reading of the file, because it remembers the users. */
 public final class Host {
     private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     /** The only variables that a job inherits. All others may be credentials of the agent. */
     private static final List<String> INHERITED = List.of("LANG", "TZ");
-    /** This runs as the job's user, and finds the program by the job's PATH. */
-    private static final String ENTER = "cd -- \"$0\" && unset OLDPWD && exec \"$@\"";
+
+    private static final long READ_SECONDS = 10;
 
     private final Account own;
     private final Map<String, String> environment;
@@ -39,19 +43,21 @@ public final class Host {
         }
     }
 
-    /** The user, the directory and the variables of a job. */
-    record Setup(JobDefinition job, List<String> prefix, Map<String, String> variables, boolean isRoot) {
+    /**
+     * The user, the directory and the variables of a job.
+     *
+     * @param prefix starts a program in a new session, as the job's user
+     * @param relay copies its input to its standard error, as the agent's user; empty if the job has that user too
+     */
+    record Setup(
+            JobDefinition job,
+            List<String> prefix,
+            List<String> relay,
+            Path directory,
+            Map<String, String> variables,
+            boolean isRoot) {
         /** Reads the file of variables anew, so that a changed secret needs no reload. */
-        ProcessBuilder prepare(List<String> words) throws IOException {
-            List<String> all = new ArrayList<>(prefix);
-            all.addAll(words);
-            ProcessBuilder builder = new ProcessBuilder(all).inheritIO();
-            builder.environment().clear();
-            builder.environment().putAll(present());
-            return builder;
-        }
-
-        private Map<String, String> present() throws IOException {
+        Map<String, String> present() throws IOException {
             Map<String, String> all = new HashMap<>(variables);
             if (job.environmentFile().isPresent()) {
                 all.putAll(EnvironmentFile.read(job.environmentFile().get(), isRoot));
@@ -86,24 +92,50 @@ public final class Host {
         }
         // A session of its own keeps a script's "kill 0" away from the agent and the other jobs.
         List<String> prefix = new ArrayList<>(List.of(tool("setsid")));
-        if (!user.uid().equals(own.uid())) {
+        List<String> relay = List.of();
+        boolean changesUser = !user.uid().equals(own.uid());
+        if (changesUser) {
+            relay = List.of(tool("setsid"), "/bin/sh", "-c", "exec cat >&2");
             prefix.addAll(
                     List.of(tool("setpriv"), "--reuid", user.uid(), "--regid", user.gid(), "--init-groups", "--"));
         }
-        prefix.addAll(List.of("/bin/sh", "-c", ENTER, directory.toString()));
-        Setup setup = new Setup(job, prefix, variables(user), own.isRoot());
+        Setup setup = new Setup(job, prefix, relay, directory.toAbsolutePath(), variables(user), own.isRoot());
         String why = "its environment file can't be used";
         try {
             Map<String, String> variables = setup.present();
             why = "its program is missing or not executable";
             String program = job.words().get(0);
-            Program.check(program.contains("/") ? directory.resolve(program).toString() : program, variables);
+            Program.check(
+                    program.contains("/") ? directory.resolve(program).toString() : program,
+                    variables,
+                    changesUser ? file -> head(file, prefix) : Program::head);
             why = "its pod label can't be set";
             var unused = job.child().podLabel(environment);
         } catch (IOException | FailedException e) {
             throw new UnfitException(why, String.valueOf(e.getMessage()));
         }
         return setup;
+    }
+
+    /** Reads as the job's user if the file could be replaced, for example by a link to a secret, a device or a pipe. */
+    private static byte[] head(Path file, List<String> prefix) throws IOException {
+        if (RootOnly.problem(file).isEmpty()) {
+            return Program.head(file);
+        }
+        List<String> words = new ArrayList<>(prefix);
+        words.addAll(List.of(
+                "head",
+                "-c",
+                Integer.toString(Program.LONGEST_FIRST_LINE),
+                file.toAbsolutePath().toString()));
+        Process reader = StartScript.bare(words).redirectError(Redirect.DISCARD).start();
+        try (InputStream output = reader.getInputStream()) {
+            return reader.waitFor(READ_SECONDS, TimeUnit.SECONDS) ? output.readNBytes(output.available()) : new byte[0];
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("Nobody interrupts this thread.", e);
+        } finally {
+            reader.destroyForcibly();
+        }
     }
 
     private Account account(String user) throws UnfitException {

@@ -2,8 +2,10 @@ package dev.highlander.cli.agent;
 
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Surroundings;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +19,36 @@ import java.util.function.LongPredicate;
 record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, LongPredicate holds)
         implements Surroundings {
     @Override
-    public ProcessBuilder prepare(List<String> words) throws IOException {
-        return setup.prepare(words);
+    public ProcessBuilder prepare(List<String> words) {
+        return StartScript.shell(setup.prefix(), words);
+    }
+
+    @Override
+    public Handover handover() throws IOException {
+        return new StartScript(setup.directory(), setup.present());
+    }
+
+    /**
+     * Another user gets a pipe instead of the agent's streams, with which it could read root's terminal or truncate the log. A
+     * process copies from that pipe, because Java would close it at the script's end, and so break the script's background work.
+     */
+    @Override
+    public Process startLogged(ProcessBuilder script) throws IOException {
+        if (setup.relay().isEmpty()) {
+            return script.start();
+        }
+        Process relay = StartScript.bare(setup.relay())
+                .redirectOutput(Redirect.DISCARD)
+                .redirectError(Redirect.INHERIT)
+                .start();
+        try {
+            File pipe = new File("/proc/" + relay.pid() + "/fd/0");
+            return script.redirectOutput(Redirect.DISCARD)
+                    .redirectError(Redirect.appendTo(pipe))
+                    .start();
+        } finally {
+            relay.getOutputStream().close();
+        }
     }
 
     @Override

@@ -6,23 +6,33 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.spi.OutputStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The folder that keeps the end of each job's last output on this machine. Only the agent's user can read the files. */
+/**
+ * The folder that keeps the end of each job's last output on this machine. Only the agent's user can read the files. Links in the
+ * folder are never followed, because they could lead root to any file.
+ */
 public record OutputFolder(Path directory, Namespace namespace) implements OutputStore {
     private static final int READABLE_CHARS = 60;
     private static final int MOST_BYTES = 100_000;
@@ -50,13 +60,20 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
         }
     }
 
-    /** Replaces the file at once, without a lock against other agents of this machine. A temporary file has the mode 600. */
+    /** Replaces the file at once, without a lock against other agents of this machine. */
     @Override
     public boolean replace(Key key, String expected, String version, byte[] content) {
         try {
-            Path draft = Files.createTempFile(Files.createDirectories(directory.toAbsolutePath()), ".", ".draft");
+            Path draft =
+                    Files.createDirectories(directory.toAbsolutePath()).resolve("." + UUID.randomUUID() + ".draft");
             try {
-                Files.move(Files.write(draft, content), file(key), StandardCopyOption.ATOMIC_MOVE);
+                try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(
+                        draft,
+                        EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))) {
+                    out.write(content);
+                }
+                Files.move(draft, file(key), StandardCopyOption.ATOMIC_MOVE);
                 return true;
             } finally {
                 Files.deleteIfExists(draft);
@@ -79,7 +96,7 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
     }
 
     private Optional<byte[]> read(Key key, int most) throws IOException {
-        try (InputStream in = Files.newInputStream(file(key))) {
+        try (InputStream in = Files.newInputStream(file(key), LinkOption.NOFOLLOW_LINKS)) {
             return Optional.of(in.readNBytes(most));
         } catch (NoSuchFileException e) {
             return Optional.empty();
@@ -107,9 +124,12 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 if (retained.contains(file)) {
-                    Files.setLastModifiedTime(file, FileTime.from(now));
+                    Files.getFileAttributeView(file, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                            .setTimes(FileTime.from(now), null, null);
                 } else if (OWN.matcher(directory.relativize(file).toString()).matches()
-                        && Files.getLastModifiedTime(file).toInstant().isBefore(now.minus(RETENTION))) {
+                        && Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS)
+                                .toInstant()
+                                .isBefore(now.minus(RETENTION))) {
                     Files.deleteIfExists(file);
                 }
             }

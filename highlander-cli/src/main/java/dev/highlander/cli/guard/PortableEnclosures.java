@@ -44,7 +44,11 @@ final class PortableEnclosures implements Enclosures {
     /** Without {@code prlimit}, processes are known by their environment and their parents alone. */
     static PortableEnclosures open(Map<String, String> environment) {
         try {
-            return new PortableEnclosures(Program.find("prlimit", environment).orElse(null), limit());
+            return new PortableEnclosures(
+                    Program.find("prlimit", environment)
+                            .map(Path::toAbsolutePath)
+                            .orElse(null),
+                    limit());
         } catch (IOException e) {
             return new PortableEnclosures(null, UNLIMITED);
         }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * Checks that only root can change a file. It follows the path name by name, as the kernel does, so that it sees each directory and
  * each symbolic link. If the check passes, nobody else can swap the file before it is read.
  */
-final class RootOnly {
+public final class RootOnly {
     private static final int MOST_LINKS = 40;
 
     /** The group's bits also show the mask of an access control list. */
@@ -27,7 +27,7 @@ final class RootOnly {
     private RootOnly() {}
 
     /** Returns the rest of a sentence whose subject is the file, and a remedy. */
-    static Optional<String> problem(Path file) throws IOException {
+    public static Optional<String> problem(Path file) throws IOException {
         Path absolute = file.toAbsolutePath();
         Path root = Objects.requireNonNull(absolute.getRoot());
         Deque<Path> names = new ArrayDeque<>();

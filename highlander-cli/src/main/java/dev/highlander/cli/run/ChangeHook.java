@@ -13,6 +13,7 @@ import dev.highlander.supervisor.StopReason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -167,9 +168,8 @@ public final class ChangeHook {
             return;
         }
         try {
-            ProcessBuilder builder = launch.prepareTool("/bin/sh", "-c", SHELL, "highlander-on-change", script);
-            builder.environment().putAll(change.variables);
-            Process process = builder.start();
+            Process process =
+                    launch.startHook(List.of("/bin/sh", "-c", SHELL, "highlander-on-change", script), change.variables);
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();

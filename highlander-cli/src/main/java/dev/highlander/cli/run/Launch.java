@@ -1,6 +1,5 @@
 package dev.highlander.cli.run;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
@@ -15,6 +14,7 @@ public final class Launch {
     private final Surroundings surroundings;
     private final String lineAwaited;
     private volatile Map<String, String> environment = Map.of();
+    private volatile Surroundings.Handover handover = Surroundings.Handover.NOTHING;
     private volatile @Nullable OutputTap tap;
 
     /**
@@ -39,11 +39,12 @@ public final class Launch {
         return !lineAwaited.isEmpty();
     }
 
-    /** The caller adds the variables of the term. */
+    /** The caller adds the variables of the term, and calls {@link #started} after the start. */
     public ProcessBuilder prepare() throws IOException {
+        handover = surroundings.handover();
         ProcessBuilder builder = surroundings.prepare(process);
         if (surroundings.capturesOutput()) {
-            builder.redirectInput(new File("/dev/null")).redirectErrorStream(true);
+            builder.redirectErrorStream(true);
         }
         return isTapped() ? builder.redirectOutput(Redirect.PIPE) : builder;
     }
@@ -52,24 +53,39 @@ public final class Launch {
         return awaitsLine() || surroundings.capturesOutput();
     }
 
-    /** Prepares a script, with the command's user and variables. */
-    ProcessBuilder prepareTool(String... tool) throws IOException {
-        return surroundings.prepare(List.of(tool));
+    /** Starts a hook with the command's user and variables, and those of {@code change}. */
+    Process startHook(List<String> words, Map<String, String> change) throws IOException {
+        Surroundings.Handover variables = surroundings.handover();
+        ProcessBuilder builder = surroundings.prepare(words);
+        builder.environment().putAll(change);
+        Process hook = surroundings.startLogged(builder);
+        variables.to(hook, change);
+        return hook;
     }
 
-    /** Records that {@code process} has started with the environment {@code given}. */
-    public void started(Process process, Map<String, String> given) {
+    /** Starts a silent script with the environment of the latest command, so that it is killed with that command. */
+    Process startCheck(String script) throws IOException {
+        ProcessBuilder builder = surroundings
+                .prepare(List.of("/bin/sh", "-c", script))
+                .redirectInput(Redirect.PIPE)
+                .redirectOutput(Redirect.DISCARD)
+                .redirectError(Redirect.DISCARD);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        Process check = builder.start();
+        handover.to(check, builder.environment());
+        return check;
+    }
+
+    /** Records that {@code process} has started with the environment {@code given}, and hands over its other variables. */
+    public void started(Process process, Map<String, String> given) throws IOException {
         environment = Map.copyOf(given);
         if (isTapped()) {
             OutputTap started = new OutputTap(process.getInputStream(), surroundings.output(given), lineAwaited);
             tap = started;
             started.start(program());
         }
-    }
-
-    /** The environment of the command that was started last. */
-    Map<String, String> environment() {
-        return environment;
+        handover.to(process, given);
     }
 
     /** Waits until the command's output is copied, at most for {@code patienceNanos}. */

@@ -29,7 +29,7 @@ public final class Program {
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     /** The most bytes that Linux reads of a script's first line. */
-    private static final int LONGEST_FIRST_LINE = 256;
+    public static final int LONGEST_FIRST_LINE = 256;
 
     private Program() {}
 
@@ -39,12 +39,23 @@ public final class Program {
      * @throws FailedException with the status that a shell would end with
      */
     public static void check(String name, Map<String, String> environment) {
+        check(name, environment, Program::head);
+    }
+
+    /** Reads the first {@value #LONGEST_FIRST_LINE} bytes of a program. */
+    @FunctionalInterface
+    public interface Head {
+        byte[] of(Path file) throws IOException;
+    }
+
+    /** Like {@link #check(String, Map)}, but opens no file itself. */
+    public static void check(String name, Map<String, String> environment, Head head) {
         boolean found = false;
         for (String place : places(name, environment)) {
             Path file = path(place);
             if (Files.isRegularFile(file)) {
                 if (Files.isExecutable(file)) {
-                    checkInterpreter(name, file);
+                    checkInterpreter(name, firstLine(file, head));
                     return;
                 }
                 found = true;
@@ -54,8 +65,7 @@ public final class Program {
     }
 
     /** Names a missing interpreter. The system would report the script itself as missing. */
-    private static void checkInterpreter(String name, Path file) {
-        String line = firstLine(file);
+    private static void checkInterpreter(String name, String line) {
         if (!line.startsWith("#!")) {
             return;
         }
@@ -73,9 +83,15 @@ public final class Program {
         }
     }
 
-    private static String firstLine(Path file) {
+    public static byte[] head(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(LONGEST_FIRST_LINE), StandardCharsets.UTF_8).split("\n", 2)[0];
+            return in.readNBytes(LONGEST_FIRST_LINE);
+        }
+    }
+
+    private static String firstLine(Path file, Head head) {
+        try {
+            return new String(head.of(file), StandardCharsets.UTF_8).split("\n", 2)[0];
         } catch (IOException e) {
             return ""; // a program may be executable without being readable
         }

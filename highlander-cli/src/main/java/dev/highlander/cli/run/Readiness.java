@@ -2,7 +2,6 @@ package dev.highlander.cli.run;
 
 import dev.highlander.time.Time;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -74,18 +73,8 @@ final class Readiness {
         return false;
     }
 
-    /**
-     * Runs the script with the command's environment, so that it sees the same variables and is killed with the command.
-     */
     private boolean succeeds(ReadyWhen.Check check, CompletableFuture<Boolean> ready) throws IOException {
-        ProcessBuilder builder = launch.prepareTool("/bin/sh", "-c", check.script())
-                .redirectInput(Redirect.PIPE)
-                .redirectOutput(Redirect.DISCARD)
-                .redirectError(Redirect.DISCARD);
-        builder.environment().clear();
-        builder.environment().putAll(launch.environment());
-        Process process = builder.start();
-        process.getOutputStream().close();
+        Process process = launch.startCheck(check.script());
         checking = process;
         if (ready.isDone()) {
             callOff(); // the callback may have run before checking was set

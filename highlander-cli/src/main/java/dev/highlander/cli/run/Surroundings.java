@@ -7,10 +7,29 @@ import java.util.Map;
 
 /** The user, the variables, the directory and the standard streams of a command and of its scripts. */
 public interface Surroundings {
-    /** Prepares a process that has the streams of highlander. */
-    ProcessBuilder prepare(List<String> words) throws IOException;
+    /** Gives a process that has just started the variables that its builder must not have, and closes the pipe to its input. */
+    @FunctionalInterface
+    interface Handover {
+        Handover NOTHING = (process, given) -> process.getOutputStream().close();
 
-    /** Whether the command's output and errors go to {@link #output} instead, and its input is empty. */
+        /** The variables of the builder are {@code given}, and take precedence. */
+        void to(Process process, Map<String, String> given) throws IOException;
+    }
+
+    /** Prepares a process that has the streams of highlander, except for an input that the {@link #handover} needs. */
+    ProcessBuilder prepare(List<String> words);
+
+    /** Call this before the start, so that no process is left waiting if the variables can't be read. */
+    default Handover handover() throws IOException {
+        return Handover.NOTHING;
+    }
+
+    /** Starts a script whose standard error goes to that of highlander. */
+    default Process startLogged(ProcessBuilder script) throws IOException {
+        return script.start();
+    }
+
+    /** Whether the command's output and errors go to {@link #output} instead. */
     default boolean capturesOutput() {
         return false;
     }

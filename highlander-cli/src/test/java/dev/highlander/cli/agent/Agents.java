@@ -13,18 +13,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Agents in processes of their own, with one job file. Their keys are in lock files, unless a test names a database. */
 public abstract class Agents {
+    /** The build may run under nohup. */
+    private static final List<String> WITH_HUP = List.of("env", "--default-signal=HUP");
+
     @TempDir
     protected Path directory;
 
@@ -67,12 +72,19 @@ public abstract class Agents {
         Files.setPosixFilePermissions(directory.resolve("jobs.yaml"), PosixFilePermissions.fromString("rw-r--r--"));
     }
 
+    protected final String jobFile() {
+        return directory.resolve("jobs.yaml").toString();
+    }
+
     protected final Wrapper agent(String node, String... options) throws IOException {
-        List<String> words =
-                new ArrayList<>(List.of("agent", directory.resolve("jobs.yaml").toString()));
+        return agentBy(WITH_HUP, node, options);
+    }
+
+    protected final Wrapper agentBy(List<String> program, String node, String... options) throws IOException {
+        List<String> words = new ArrayList<>(List.of("agent", jobFile()));
         words.addAll(List.of("--node", node, "--output-directory", outputOf(node)));
         words.addAll(List.of(options));
-        return highlander(words.toArray(String[]::new));
+        return startBy(program, words.toArray(String[]::new));
     }
 
     protected final String outputOf(String node) {
@@ -80,7 +92,7 @@ public abstract class Agents {
     }
 
     protected final Wrapper highlander(String... words) throws IOException {
-        return startBy(List.of("env", "--default-signal=HUP"), words); // the build may run under nohup
+        return startBy(WITH_HUP, words);
     }
 
     protected final Wrapper startBy(List<String> program, String... words) throws IOException {
@@ -102,16 +114,27 @@ public abstract class Agents {
 
     /** Like {@link #ask}, but in this JVM, which is cheaper. Returns the output on one line, with single blanks. */
     protected final String askHere(String... words) {
-        return InProcess.output(variables, 0, words);
+        return askHere(0, words);
+    }
+
+    protected final String askHere(int status, String... words) {
+        return InProcess.output(variables, status, words);
+    }
+
+    /** Polls slowly, because each try runs a whole command. */
+    protected static void eventually(ThrowingRunnable assertion) {
+        await().atMost(2, TimeUnit.MINUTES)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(assertion);
     }
 
     protected final void startByHand(String key) {
-        await().atMost(2, TimeUnit.MINUTES).until(() -> highlander("start", key).await() == 0);
+        eventually(() -> askHere("start", key));
     }
 
     protected final void awaitHistory(String key, String... words) {
-        await().atMost(2, TimeUnit.MINUTES)
-                .untilAsserted(() -> assertThat(ask("history", "--key", key)).contains(words));
+        eventually(() -> assertThat(askHere("history", "--key", key)).contains(words));
     }
 
     /** The process whose id ends a line. */

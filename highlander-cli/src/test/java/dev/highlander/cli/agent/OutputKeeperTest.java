@@ -1,18 +1,21 @@
 package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.internal.job.LastOutput;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Namespace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,5 +97,20 @@ class OutputKeeperTest {
         output.write(1);
 
         assertThat(kept(job)).isEmpty();
+    }
+
+    @Test
+    void a_link_in_the_folder_is_replaced_and_never_followed() throws IOException {
+        Key key = Key.of("job");
+        Path other = Files.setLastModifiedTime(
+                Files.writeString(directory.resolve("other"), "secret"), FileTime.fromMillis(0));
+        Files.createSymbolicLink(folder.file(key), other);
+
+        assertThatThrownBy(() -> folder.read(key)).hasCauseInstanceOf(IOException.class);
+        folder.retain(List.of(key));
+        assertThat(folder.replace(key, "", "1-", new byte[] {1})).isTrue();
+
+        assertThat(Files.getLastModifiedTime(other).toMillis()).isZero();
+        assertThat(folder.read(key).orElseThrow()).containsExactly(1);
     }
 }
