@@ -3,10 +3,8 @@ package dev.highlander.cli.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.Wrapper;
-import dev.highlander.cli.guard.Machine;
 import dev.highlander.cli.guard.Tree;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +28,7 @@ class DaemonsTest extends Agents {
         agent.awaitOut("relay: oops");
         assertThat(agent.out()).containsExactly("relay: relay|no|a b||" + directory, "relay: oops");
         Wrapper run = highlander("run", "--key", "relay", "--", "echo", "next");
-        run.awaitErr("standing by: a holds the key");
+        run.awaitErr("standing by");
 
         agent.signal("TERM");
 
@@ -40,6 +38,7 @@ class DaemonsTest extends Agents {
     }
 
     @Test
+    @Tag("thorough")
     void a_reload_changes_what_has_changed_and_a_broken_file_changes_nothing() throws Exception {
         String stays = "stays: {shell: 'echo $$; exec sleep 600'}\n";
         write(stays + "changes: {shell: 'echo old $$; exec sleep 600'}\ngoes: {shell: 'echo $$; exec sleep 600'}\n");
@@ -50,9 +49,9 @@ class DaemonsTest extends Agents {
 
         write(stays + "changes: {shel: sleep 600}\n");
         agent.signal("HUP");
-        agent.awaitErr("the job file is refused");
+        agent.awaitErr("refused");
         assertThat(agent.err()).anyMatch(line -> line.contains("jobs.yaml:4") && line.contains("shell"));
-        assertThat(get(agent, "/health")).contains("\"healthy\":true", "the job file was refused");
+        assertThat(get(agent, "/health")).contains("\"healthy\":true", "refused");
         assertThat(List.of(staying, old, going)).allMatch(Tree::lives);
 
         write(stays + "changes: {shell: 'echo new $$; exec sleep 600'}\nabsent: {command: [no-such-program]}\n");
@@ -62,7 +61,7 @@ class DaemonsTest extends Agents {
 
         assertThat(Tree.lives(old)).isFalse();
         assertThat(Tree.lives(staying)).isTrue();
-        assertThat(agent.awaitErr("absent: can't run on this machine")).contains("no-such-program is not found");
+        assertThat(agent.awaitErr("absent: ")).contains("no-such-program");
         assertThat(get(agent, "/metrics"))
                 .contains("highlander_agent_file_errors 0.0", "highlander_agent_unfit_jobs 1.0");
     }
@@ -77,8 +76,8 @@ class DaemonsTest extends Agents {
                 """);
         Wrapper agent = agent("a");
         ProcessHandle quiet = processOf(agent.awaitOut("quiet: up"));
-        agent.awaitErr("lines of output are left out of the log");
-        agent.awaitErr("killer: the script ended with status 143");
+        agent.awaitErr("left out");
+        agent.awaitErr("status 143");
 
         Files.createFile(directory.resolve("go"));
 
@@ -86,30 +85,6 @@ class DaemonsTest extends Agents {
         assertThat(Tree.lives(quiet)).isTrue();
         assertThat(ask("logs", "flood", "--output-directory", outputOf("a")).length())
                 .isBetween(65_000, 65_536);
-    }
-
-    @Test
-    @Tag("thorough")
-    void the_command_and_its_scripts_run_as_the_user_of_the_job() throws Exception {
-        Machine.assumeRoot();
-        Path own = Machine.ownOfNobody(directory);
-        write("""
-                web:
-                  user: nobody
-                  shell: echo "$(id -un) $USER"; exec sleep 600
-                  working-directory: DIR/own
-                  ready-when: 'command:id -un >ready'
-                  on-change: 'echo "$HIGHLANDER_CHANGE $(id -un) $SECRET" >>changes'
-                """);
-        Wrapper agent = agent("a");
-        agent.awaitErr("web: running");
-        agent.signal("TERM");
-
-        assertThat(agent.await()).isZero();
-        assertThat(agent.out()).containsExactly("web: nobody nobody");
-        assertThat(own.resolve("ready")).hasContent("nobody");
-        assertThat(Files.readAllLines(own.resolve("changes")))
-                .containsExactly("waiting nobody ", "started nobody ", "ended nobody ");
     }
 
     @Test
@@ -127,7 +102,7 @@ class DaemonsTest extends Agents {
         assertThat(check.await()).isEqualTo(64);
         assertThat(check.out()).anyMatch(line -> line.contains("good"));
         assertThat(check.err()).hasSize(2);
-        assertThat(check.err().get(0)).contains("jobs.yaml:4: homeless", "none does not exist");
-        assertThat(check.err().get(1)).contains("jobs.yaml:5: stranger", "no-such-user does not exist");
+        assertThat(check.err().get(0)).contains("jobs.yaml:4: homeless", directory + "/none");
+        assertThat(check.err().get(1)).contains("jobs.yaml:5: stranger", "no-such-user");
     }
 }

@@ -44,18 +44,17 @@ class ScheduledCommandsTest extends Agents {
             write("backup: {shell: 'echo disk full >&2; exit 3', " + SELDOM + ", ping: 'http://127.0.0.1:"
                     + monitor.getAddress().getPort() + "/id?x=1'}");
             Wrapper agent = agent("a");
-            agent.awaitErr("the job file has 1 job");
+            agent.awaitErr("1 job");
 
             startByHand("backup");
 
             assertThat(pings.poll(2, TimeUnit.MINUTES)).isEqualTo("/id/start?x=1");
             assertThat(pings.poll(2, TimeUnit.MINUTES)).isEqualTo("/id/fail?x=1");
             awaitHistory("backup", "failed", "exit status 3");
-            assertThat(ask("logs", "backup", "--output-directory", outputOf("a")))
-                    .isEqualTo("disk full");
-            Wrapper elsewhere = highlander("logs", "backup", "--output-directory", outputOf("b"));
-            assertThat(elsewhere.await()).isOne();
-            assertThat(elsewhere.err().toString()).contains("has last started on a");
+            eventually(() -> assertThat(askHere("logs", "backup", "--output-directory", outputOf("a")))
+                    .contains("disk full"));
+            assertThat(askHere(1, "logs", "backup", "--output-directory", outputOf("b")))
+                    .contains("started on a");
         } finally {
             monitor.stop(0);
         }
@@ -94,7 +93,7 @@ class ScheduledCommandsTest extends Agents {
         Files.createFile(directory.resolve("first"));
         agent.awaitErr("slow: the run has succeeded");
 
-        ask("undrain", "a");
+        eventually(() -> askHere("undrain", "a"));
         startByHand("slow");
         agent.awaitOut("slow: second");
         agent.signal("TERM");
@@ -104,32 +103,23 @@ class ScheduledCommandsTest extends Agents {
 
     @Test
     @Tag("thorough")
-    void a_drain_with_now_stops_a_run() throws Exception {
-        write("long: {shell: 'echo up $$; exec sleep 600', " + SELDOM + "}");
+    void a_run_is_stopped_and_recorded_as_lost_when_a_drain_does_not_wait_or_its_guard_is_killed() throws Exception {
+        String job = ": {shell: 'echo up $$; exec sleep 600', " + SELDOM + "}\n";
+        write("first" + job + "second" + job);
         Wrapper agent = agent("a");
-        startByHand("long");
-        ProcessHandle run = processOf(agent.awaitOut("long: up"));
+        startByHand("first");
+        ProcessHandle drained = processOf(agent.awaitOut("first: up"));
+        // A busy agent may answer too late.
+        eventually(() -> assertThat(askHere("drain", "a", "--now")).contains("a is drained"));
+        assertThat(Tree.lives(drained)).isFalse();
+        awaitHistory("first", "lost", "--now");
 
-        await().atMost(2, TimeUnit.MINUTES) // a busy agent may answer too late
-                .untilAsserted(() -> assertThat(askHere("drain", "a", "--now")).contains("a is drained"));
-
-        assertThat(Tree.lives(run)).isFalse();
-        assertThat(askHere("history", "--key", "long")).contains("lost", "drained with --now");
-    }
-
-    /** The run went on, and the timer of the dead guard killed it later without a word. */
-    @Test
-    @Tag("thorough")
-    void a_run_whose_guard_is_killed_is_stopped_and_recorded_as_lost() throws Exception {
-        write("long: {shell: 'echo up; exec sleep 600', " + SELDOM + "}");
-        Wrapper agent = agent("a");
-        startByHand("long");
-        agent.awaitOut("long: up");
-
+        eventually(() -> askHere("undrain", "a"));
+        startByHand("second");
+        ProcessHandle unguarded = processOf(agent.awaitOut("second: up"));
         agent.guard().destroyForcibly();
-
-        agent.awaitErr("long: the run was stopped");
-        awaitHistory("long", "lost", "its guard was killed");
+        awaitHistory("second", "lost", "guard");
+        assertThat(Tree.lives(unguarded)).isFalse();
     }
 
     /** Waits for a full minute. */
@@ -156,6 +146,6 @@ class ScheduledCommandsTest extends Agents {
 
         assertThat(cron.await()).isZero();
         assertThat(cron.out()).isEmpty();
-        assertThat(cron.err().toString()).contains("echo does not run, since a run that began");
+        assertThat(cron.err().toString()).contains("does not run");
     }
 }

@@ -1,23 +1,22 @@
 package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.highlander.cli.Wrapper;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class StatusOfAgentsTest extends Agents {
     private static final String SELDOM = "schedule: '0 0 29 2 *'";
     private static final String STAYS = "stays: {shell: 'true', " + SELDOM + "}\n";
 
     private void awaitStatus(Consumer<String> check) {
-        await().atMost(2, TimeUnit.MINUTES).untilAsserted(() -> check.accept(askHere("status")));
+        eventually(() -> check.accept(askHere("status")));
     }
 
     @Test
@@ -57,7 +56,6 @@ class StatusOfAgentsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_job_that_has_left_the_file_is_not_due_any_more_but_that_of_a_dead_agent_is() throws Exception {
         String later = "later: {shell: 'true', " + SELDOM + "}\n";
         write(STAYS + later + "goes: {shell: 'true', " + SELDOM + "}\nturns: {shell: 'true', " + SELDOM + "}");

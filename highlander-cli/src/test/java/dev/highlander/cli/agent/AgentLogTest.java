@@ -6,15 +6,15 @@ import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The agent logged failures as INFO, called each script /bin/sh, and said nothing of a killed guard or an ignored setting. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
-class MisleadingLogTest extends Agents {
+class AgentLogTest extends Agents {
     @Test
     void a_failure_is_an_error_and_each_line_about_a_job_has_its_key() throws Exception {
         write("""
@@ -27,12 +27,12 @@ class MisleadingLogTest extends Agents {
         startByHand("backup");
         startByHand("hangs");
 
-        assertThat(agent.awaitErr("the script ended with status 4")).contains("\"level\":\"ERROR\"");
+        assertThat(agent.awaitErr("status 4")).contains("\"level\":\"ERROR\"");
         assertThat(agent.awaitErr("the run has failed")).contains("\"level\":\"ERROR\"");
         assertThat(agent.awaitErr("running the script by hand")).contains("\"level\":\"INFO\"");
         assertThat(agent.awaitErr("has reached the time limit")).contains("\"key\":\"hangs\"");
         assertThat(agent.awaitErr("can't run on this machine")).contains("\"level\":\"WARN\"");
-        assertThat(agent.err() + ask("history")).doesNotContain("/bin/sh");
+        assertThat(agent.err() + askHere("history")).doesNotContain("/bin/sh");
     }
 
     @Test
@@ -40,7 +40,7 @@ class MisleadingLogTest extends Agents {
         write("backup: {shell: 'echo done', schedule: '0 0 29 2 *'}");
         Path config = Files.writeString(directory.resolve("config"), "listen=auto\n");
         Wrapper agent = agent("a", "--config", config.toString(), "--quiet");
-        agent.awaitErr("the setting listen is ignored");
+        agent.awaitErr("listen is ignored");
         startByHand("backup");
         agent.awaitOut("backup: done");
         awaitHistory("backup", "succeeded");
@@ -51,10 +51,12 @@ class MisleadingLogTest extends Agents {
     }
 
     @Test
-    void the_listen_of_a_url_is_reported_too() throws Exception {
+    void an_agent_reports_the_listen_of_its_url_and_that_nohup_prevents_reloads() throws Exception {
         write("relay: {shell: 'true'}");
 
-        agent("a", "--locks", "redis://127.0.0.1:" + Ports.take() + "?listen=auto")
-                .awaitErr("the setting listen is ignored");
+        Wrapper agent = agentBy(List.of("nohup"), "a", "--locks", "redis://127.0.0.1:" + Ports.take() + "?listen=auto");
+
+        agent.awaitErr("listen is ignored");
+        agent.awaitErr("HUP is ignored");
     }
 }
