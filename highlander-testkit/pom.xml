@@ -14,7 +14,7 @@
   <description>The contract every lock service keeps, with fake locks and manual time for tests.</description>
 
   <properties>
-    <forkCount>3</forkCount>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

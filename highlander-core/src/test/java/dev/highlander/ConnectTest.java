@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ class ConnectTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_stuck_child_keeps_its_own_key_and_no_other() throws Exception {
         Semaphore began = new Semaphore(0);
         Semaphore free = new Semaphore(0);

@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A child that eats up the heap takes memory from the thread that watches its deadline, too. That thread died of it, or lost
  * its next timer: the child then ran on when its key was lost, and nothing could be closed any more.
  */
+@Tag("thorough")
 class ExhaustedHeapTest {
     /** What is run in a JVM of its own. */
     static final class Application {
@@ -70,7 +72,7 @@ class ExhaustedHeapTest {
     @Test
     void who_watches_deadlines_outlives_it() throws Exception {
         List<String> command = new ArrayList<>(ShutdownOfTheJvmTest.java(Application.class));
-        command.addAll(1, List.of("-Xmx16m", "-XX:+UseSerialGC"));
+        command.add(1, "-Xmx16m");
         Process jvm = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();

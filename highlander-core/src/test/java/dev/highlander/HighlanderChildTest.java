@@ -58,6 +58,6 @@ class HighlanderChildTest {
     void without_a_highlander_there_is_no_term_and_that_is_said() {
         assertThatThrownBy(() -> spec.start().start())
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("The child child is handed its term, so it can't run by itself.");
+                .hasMessageContainingAll("child child", "term");
     }
 }

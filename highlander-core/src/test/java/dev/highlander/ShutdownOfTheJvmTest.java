@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,8 @@ class ShutdownOfTheJvmTest {
     static List<String> java(Class<?> main) throws URISyntaxException {
         return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 whereIs(Supervisor.class) + System.getProperty("path.separator") + whereIs(ShutdownOfTheJvmTest.class),
                 main.getName());
@@ -78,6 +81,7 @@ class ShutdownOfTheJvmTest {
     }
 
     @Test
+    @Tag("thorough")
     void supervisors_are_closed_in_reverse_unless_they_are_not_to_be() throws Exception {
         Process jvm = new ProcessBuilder(java(Application.class))
                 .redirectErrorStream(true)
@@ -89,6 +93,7 @@ class ShutdownOfTheJvmTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_stuck_child_is_reported_although_the_log_is_closed(@TempDir Path directory) throws Exception {
         List<String> command = new ArrayList<>(java(WithStuckTask.class));
         command.add(directory.toUri().toString());
@@ -131,5 +136,52 @@ class ShutdownOfTheJvmTest {
             assertThat(told).isEmpty();
             assertThat(app.countChildren().active()).isEqualTo(1);
         }
+    }
+
+    /** Its child waits in {@link System#exit} for the shutdown hook, so the hook must not wait for the child. */
+    static final class ExitingChild {
+        private ExitingChild() {}
+
+        public static void main(String[] args) throws Exception {
+            CountDownLatch ready = new CountDownLatch(1);
+            ChildSpec task = ChildSpec.task("relay", () -> {
+                ready.await();
+                System.exit(7);
+            });
+            ChildSpec service = ChildSpec.service("relay", () -> {
+                ready.await();
+                System.exit(7);
+                return () -> {};
+            });
+            ScriptedLocks locks = new ScriptedLocks(Time.system());
+            Highlander.with(locks).start(args[0].equals("task") ? task : service);
+            ScriptedHold hold = locks.grantTo(locks.nextClaim());
+            locks.whenClosed = () -> System.out.println("released: " + hold.isReleased());
+            ready.countDown();
+            Thread.currentThread().join();
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_task_may_end_its_jvm_and_its_key_is_released() throws Exception {
+        exits("task");
+    }
+
+    @Test
+    @Tag("thorough")
+    void the_start_of_a_service_may_end_its_jvm_and_its_key_is_released() throws Exception {
+        exits("service");
+    }
+
+    private static void exits(String child) throws Exception {
+        List<String> command = new ArrayList<>(java(ExitingChild.class));
+        command.add(child);
+        Process jvm = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String said = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(jvm.waitFor(120, SECONDS)).isTrue();
+        assertThat(said).contains("released: true");
+        assertThat(jvm.exitValue()).isEqualTo(7);
     }
 }

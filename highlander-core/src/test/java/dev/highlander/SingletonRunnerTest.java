@@ -24,10 +24,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -315,6 +319,61 @@ class SingletonRunnerTest {
         assertThat(hold.awaitReleased()).isTrue();
         singleton.closed().toCompletableFuture().get(120, SECONDS);
         singleton.close();
+    }
+
+    private static final class BrokenMessage extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public String getMessage() {
+            throw new IllegalStateException("a bug in the exception itself");
+        }
+    }
+
+    @Test
+    void listeners_hear_of_a_failure_whose_message_throws() throws Exception {
+        BlockingQueue<State> told = new LinkedBlockingQueue<>();
+        ChildSpec child = ChildSpec.task("child", () -> {
+            throw new BrokenMessage();
+        });
+        try (Singleton singleton = Highlander.with(locks)
+                .listener(transition -> told.add(transition.to()))
+                .start(child.restart(Restart.NEVER))) {
+            locks.grantTo(locks.nextClaim());
+            State last = told.poll(120, SECONDS);
+            while (last != null && last != State.CLOSED) {
+                last = told.poll(120, SECONDS);
+            }
+            assertThat(last).isEqualTo(State.CLOSED);
+            assertThat(singleton.state()).isEqualTo(State.CLOSED);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_singleton_is_listed_only_when_it_is_complete() throws Exception {
+        Highlander highlander = Highlander.with(locks);
+        AtomicBoolean over = new AtomicBoolean();
+        CountDownLatch listing = new CountDownLatch(1);
+        CompletableFuture<Void> lists = CompletableFuture.runAsync(
+                () -> {
+                    while (!over.get()) {
+                        highlander
+                                .singletons()
+                                .forEach(each -> each.listen(transition -> {}).close());
+                        listing.countDown();
+                    }
+                },
+                work -> new Thread(work).start());
+        listing.await();
+        for (int i = 0; i < 3000 && !lists.isDone(); i++) {
+            highlander
+                    .start(ChildSpec.task("child", () -> new CountDownLatch(1).await()))
+                    .close();
+        }
+        over.set(true);
+        lists.join();
+        assertThat(highlander.singletons()).isEmpty();
     }
 
     private Singleton start(ChildSpec child) {

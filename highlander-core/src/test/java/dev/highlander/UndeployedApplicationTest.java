@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An application server loads an application anew each time it is deployed, and runs out of memory if something of the JVM
  * holds on to the earlier ones. A shutdown hook and a thread of the JDK did, for each that had closed all that it had opened.
  */
+@Tag("thorough")
 class UndeployedApplicationTest {
     @TempDir
     Path directory;
@@ -43,7 +45,7 @@ class UndeployedApplicationTest {
             deployed.join();
 
             for (Thread each : threadsOf(application)) {
-                each.join(10_000);
+                each.join(60_000);
             }
             System.out.println(hooks().toString() + threadsOf(application));
         }

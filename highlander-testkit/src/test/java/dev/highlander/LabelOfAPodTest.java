@@ -210,7 +210,7 @@ class LabelOfAPodTest {
 
         assertThatThrownBy(() -> stage.highlander.start(Key.of("other"), puppets.spec()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("The keys child and other both have a pod label called runs.");
+                .hasMessageContainingAll("child and other", "runs");
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -119,5 +120,26 @@ class MovingASingletonTest extends NodesOfOneMachine {
         assertThat(node("b").move("relay", "b").outcome()).isEqualTo(Outcome.NOT_WAITING);
 
         assertThat(a.isRunning()).isTrue();
+    }
+
+    /** A node that was away may hear of a pause after its end. */
+    @Test
+    void the_store_wins_over_a_late_text() throws Exception {
+        Singleton relay = relay("a");
+        assertThat(relay.awaitRunning(PATIENCE)).isTrue();
+        Messages messages = opened.get(0).messages().orElseThrow();
+        CountDownLatch handled = new CountDownLatch(1);
+        Subscription unused = messages.listen(text -> {
+            if (text.contains("obeys ")) {
+                handled.countDown();
+            }
+        });
+
+        // The node answers the last request once it has handled the others.
+        messages.send("standstill key relay 1 lasting anna;standstill node a 1 lasting anna;go node a 2 anna");
+
+        assertThat(handled.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(relay.standstill()).isEmpty();
+        assertThat(relay.isRunning()).isTrue();
     }
 }

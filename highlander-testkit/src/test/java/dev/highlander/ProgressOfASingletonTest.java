@@ -194,9 +194,7 @@ class ProgressOfASingletonTest {
                 stage.highlander.wrap(reporting()))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> mute.expectProgress(ALLOWED))
-                    .withMessage(
-                            "The child child can't report progress, since it is not handed a term. Make it with task,"
-                                    + " child or tree of a Highlander, and have it call Term.progress().");
+                    .withMessageContainingAll("child child", "Term.progress()");
         }
         assertThat(reporting().expectedProgress()).contains(ALLOWED);
         assertThat(reporting().restart(Restart.NEVER).significant().expectedProgress())

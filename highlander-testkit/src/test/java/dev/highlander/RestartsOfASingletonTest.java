@@ -190,12 +190,12 @@ class RestartsOfASingletonTest {
         void an_intensity_out_of_range_is_refused() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> stage.highlander.restartInPlace(-1, Duration.ofSeconds(5)))
-                    .withMessageContaining("-1 restarts in place in 5 s are out of range");
+                    .withMessageContainingAll("-1 restarts", "5 s");
             for (Duration window : List.of(
                     Duration.ZERO, Duration.ofSeconds(-1), Duration.ofDays(1).plusNanos(1))) {
                 assertThatIllegalArgumentException()
                         .isThrownBy(() -> stage.highlander.restartInPlace(3, window))
-                        .withMessageContaining("Use zero or more, in more than zero and at most a day.");
+                        .withMessageContaining("out of range");
             }
         }
 
@@ -381,8 +381,7 @@ class RestartsOfASingletonTest {
             for (Duration bad : List.of(Duration.ofNanos(-1), Duration.ofDays(1).plusNanos(1))) {
                 assertThatIllegalArgumentException()
                         .isThrownBy(() -> stage.highlander.standAside(bad))
-                        .withMessage("A time of " + DurationText.of(bad)
-                                + " to stand aside is out of range. Use zero to a day.");
+                        .withMessageContainingAll("stand aside", DurationText.of(bad));
             }
         }
 

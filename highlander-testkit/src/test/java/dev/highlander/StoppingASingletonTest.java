@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -504,6 +505,39 @@ class StoppingASingletonTest {
         stage.time.runUntilIdle();
 
         assertThat(heard).containsExactly("release");
+    }
+
+    @Test
+    void a_close_does_not_wait_for_ever_for_a_tree_that_had_found_itself_stuck_before() {
+        Stage stage = Stage.simpleWithLease();
+        CompletableFuture<Void> stuck = new CompletableFuture<>();
+        Singleton singleton = stage.run(ChildSpec.of("child", () -> new Child() {
+                    @Override
+                    public CompletionStage<Exit> ended() {
+                        return new CompletableFuture<>();
+                    }
+
+                    @Override
+                    public CompletionStage<?> stuck() {
+                        return stuck;
+                    }
+
+                    @Override
+                    public void stop(StopReason why, long killBy) {}
+
+                    @Override
+                    public void kill(StopReason why) {}
+                })
+                .shutdown(Shutdown.forEver()));
+        stuck.complete(null);
+        stage.time.runUntilIdle();
+        singleton.stepDown(Duration.ZERO);
+        for (int second = 0; second < 10; second++) {
+            stage.hold().confirm();
+            stage.time.advance(Duration.ofSeconds(1));
+        }
+        assertThat(singleton.state()).isEqualTo(State.STUCK);
+        assertThat(stage.hold().isReleased()).isFalse();
     }
 
     private Stage.Puppet stopped(Stage stage, Shutdown how) {

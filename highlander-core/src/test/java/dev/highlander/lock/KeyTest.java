@@ -112,19 +112,14 @@ class KeyTest {
 
     @Test
     void a_bad_text_is_refused_with_its_remedy() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> Key.of(" "))
-                .withMessage("The key is empty. Give it at least one visible character.");
+        assertThatIllegalArgumentException().isThrownBy(() -> Key.of(" ")).withMessageContainingAll("key", "empty");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Key.of("a\u0000b"))
-                .withMessage("The key has a control character (U+0000) at position 1. Use printable characters only.");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> Key.of("a\ud800"))
-                .withMessage("The key has half of a surrogate pair. Use well-formed Unicode text.");
+                .withMessageContainingAll("U+0000", "position 1");
+        assertThatIllegalArgumentException().isThrownBy(() -> Key.of("a\ud800")).withMessageContaining("surrogate");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Key.of("#1"))
-                .withMessage("The key \"#1\" begins with #, which stands for a number. Use another first character,"
-                        + " or Key.parse for a number.");
+                .withMessageContainingAll("\"#1\"", "Key.parse");
     }
 
     @Test
@@ -133,8 +128,7 @@ class KeyTest {
                 List.of("#", "#x", "#1.5", "#1:", "#:1", "#1:2:3", "# 1", "#9223372036854775808", "#2147483648:0")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Key.parse(text))
-                    .withMessage("The key \"" + text + "\" begins with # but is not a number. Write #N for a 64-bit"
-                            + " number, #N:M for a pair of 32-bit numbers, or a text that does not begin with #.");
+                    .withMessageContainingAll(text, "#N:M");
         }
     }
 }

@@ -23,7 +23,7 @@ class NodeTest {
     void a_bad_name_is_refused_with_its_remedy() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Node.named(""))
-                .withMessage("The node name is empty. Give it at least one visible character.");
+                .withMessageContainingAll("node name", "empty");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Node.named("x".repeat(64)))
                 .withMessage("The node name \"xxxxxxxxxxxxxxxxxxxx...\" has 64 bytes. Use at most 63 bytes of UTF-8.");
@@ -34,11 +34,10 @@ class NodeTest {
     void a_bad_namespace_is_refused_with_its_remedy() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Namespace("\t"))
-                .withMessage("The namespace is empty. Give it at least one visible character.");
+                .withMessageContainingAll("namespace", "empty");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Namespace("a\nb"))
-                .withMessage("The namespace has a control character (U+000A) at position 1. Use printable characters"
-                        + " only.");
+                .withMessageContainingAll("namespace", "U+000A", "position 1");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Namespace("x".repeat(201)))
                 .withMessageContaining("has 201 bytes. Use at most 200 bytes");

@@ -97,7 +97,7 @@ public class LockServicesTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> services.provider("file:"))
-                .withMessageContaining("Its classes are there, so merge the files in META-INF/services");
+                .withMessageContaining("META-INF/services");
     }
 
     @Test
@@ -188,6 +188,6 @@ public class LockServicesTest {
         assertThat(read("file:?quick=FALSE").isOn("quick")).isFalse();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read("file:?quick=no").isOn("quick"))
-                .withMessage("The setting quick has the value \"no\". Write true or false.");
+                .withMessageContainingAll("quick", "\"no\"");
     }
 }

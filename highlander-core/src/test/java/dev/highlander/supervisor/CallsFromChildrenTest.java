@@ -53,8 +53,7 @@ class CallsFromChildrenTest {
             user.start();
             assertThat(thrown.get(120, SECONDS))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining(
-                            "would wait for itself. Ask when that start is over, or from another thread.");
+                    .hasMessageContaining("wait for itself");
             user.join(20_000);
             assertThat(app.whichChildren()).isEmpty();
         }

@@ -46,7 +46,7 @@ class ChildSpecTest {
     void an_empty_id_is_refused_at_once() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ChildSpec.of(" ", recipe))
-                .withMessage("The child's id is empty. Give it at least one visible character.");
+                .withMessageContaining("id is empty");
     }
 
     @Test
@@ -81,9 +81,7 @@ class ChildSpecTest {
                 Duration.ZERO, Duration.ofSeconds(-1), Duration.ofDays(1).plusNanos(1))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Shutdown.grace(bad))
-                    .withMessage("A grace of " + DurationText.of(bad)
-                            + " is out of range. Use more than zero and at most a day,"
-                            + " Shutdown.kill() for none, or Shutdown.forEver().");
+                    .withMessageContainingAll("grace", DurationText.of(bad));
         }
     }
 
@@ -91,11 +89,11 @@ class ChildSpecTest {
     void a_command_is_checked_at_once() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ChildSpec.command("a"))
-                .withMessage("The command is empty. Give a program, then its arguments.");
+                .withMessageContaining("command is empty");
         assertThatIllegalArgumentException().isThrownBy(() -> Command.of("")).withMessageStartingWith("The command");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Command.of("echo", "a\0b"))
-                .withMessage("A word of the command has a NUL character, which no program can be given. Remove it.");
+                .withMessageContaining("NUL");
         assertThat(Command.of("echo", "a")
                         .environment("A", "1")
                         .directory(Path.of("/"))

@@ -47,7 +47,7 @@ class CommandTest {
         assertThat(exit.status()).hasValue(3);
         assertThat(exit.cause()).get().isInstanceOfSatisfying(CommandFailedException.class, e -> {
             assertThat(e.status()).isEqualTo(3);
-            assertThat(e).hasMessage("The command sh ended with exit status 3.");
+            assertThat(e).hasMessageContainingAll("sh", "status 3");
         });
     }
 

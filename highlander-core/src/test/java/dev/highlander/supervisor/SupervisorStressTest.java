@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Trees that are started, called from many threads, broken and closed at once, on real threads. */
 class SupervisorStressTest {
-    private static final int ROUNDS = 300;
+    private static final int ROUNDS = Boolean.getBoolean("highlander.thorough") ? 300 : 30;
     private static final String OURS = "stress";
     private static final Logger LOG = Logger.getLogger("dev.highlander.supervisor");
 

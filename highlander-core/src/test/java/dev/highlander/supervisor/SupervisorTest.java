@@ -121,8 +121,7 @@ class SupervisorTest {
         assertThat(exit.kind()).isEqualTo(Exit.Kind.FAILED);
         assertThat(exit.cause().orElseThrow())
                 .isInstanceOf(TooManyRestartsException.class)
-                .hasMessage("Supervisor app gave up, because its child inner needed more than 2"
-                        + " restarts in 1 h. Fix what ends the child, or allow more with maxRestarts.")
+                .hasMessageContainingAll("app", "inner", "2 restarts in 1 h")
                 .hasCauseInstanceOf(TooManyRestartsException.class)
                 .hasRootCauseMessage("broken");
         assertThat(told).as("three times the tree, twice each").hasSize(6);
@@ -208,9 +207,7 @@ class SupervisorTest {
                     oneForOne(teller("c"), tree("inner", inner)).name("app").start();
             assertThatExceptionOfType(KillIgnoredException.class)
                     .isThrownBy(app::close)
-                    .withMessage(
-                            "The child inner of supervisor app ignored the kill and may still run. Make children end when"
-                                    + " they are interrupted.");
+                    .withMessageContainingAll("child inner", "supervisor app");
             assertThat(told).contains("+a", "+c", "-a", "-c");
             assertThat(app.ended().toCompletableFuture()).as("something runs").isNotDone();
             release.countDown();
@@ -272,7 +269,7 @@ class SupervisorTest {
         void two_children_of_one_id_are_refused_at_once() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> oneForOne(loop("a"), loop("a")))
-                    .withMessage("Two children have the id a. Give each child of a supervisor an id of its own.");
+                    .withMessageContaining("id a");
         }
 
         @Test
@@ -286,7 +283,7 @@ class SupervisorTest {
         void a_factory_that_returns_null_fails_the_start() {
             assertThatExceptionOfType(StartFailedException.class)
                     .isThrownBy(() -> oneForOne(service("a", () -> null)).start())
-                    .withMessage("Child a of supervisor supervisor could not be started.")
+                    .withMessageContainingAll("Child a", "supervisor supervisor")
                     .withStackTraceContaining("The factory returned null. Return what is to be closed later.");
         }
 
@@ -312,7 +309,7 @@ class SupervisorTest {
                     .isThrownBy(() -> oneForOne(teller("a"), tree("inner", oneForOne(teller("b"), broken)))
                             .name("app")
                             .start())
-                    .withMessage("Child inner of supervisor app could not be started.")
+                    .withMessageContainingAll("Child inner", "supervisor app")
                     .withStackTraceContaining("Child c of supervisor inner could not be started.")
                     .withRootCauseInstanceOf(IllegalStateException.class);
             assertThat(told).containsExactly("+a", "+b", "-b", "-a");

@@ -43,6 +43,6 @@ class LocalLocksContractTest extends LocksContract {
     /** How often each key is taken in the stress tests. The default is 40. */
     @Override
     protected int turns() {
-        return 200;
+        return Boolean.getBoolean("highlander.thorough") ? 200 : super.turns();
     }
 }

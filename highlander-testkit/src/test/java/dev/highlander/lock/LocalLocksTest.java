@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void another_process_excludes_us_until_it_releases_the_key() throws Exception {
         OtherProcess other = opened(OtherProcess.holding(directory, "mail-relay"));
         long theirs = Long.parseLong(other.line());
@@ -58,6 +60,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_process_that_is_killed_leaves_its_key_to_the_next() throws Exception {
         OtherProcess other = opened(OtherProcess.holding(directory, "mail-relay"));
         long theirs = Long.parseLong(other.line());
@@ -72,6 +75,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void closing_one_service_drops_no_lock_of_another_in_this_process() throws Exception {
         claim(locks("us"), KEY).startable();
         LocalLocks second = locks("second");
@@ -85,6 +89,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_hold_released_twice_drops_no_lock_of_the_next() throws Exception {
         Heard first = claim(locks("first"), KEY);
         Hold hold = first.startable();
@@ -99,6 +104,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void class_loaders_exclude_each_other_and_drop_no_lock_of_the_other() throws Exception {
         claim(locks("us"), KEY).startable();
         BlockingQueue<String> told = new LinkedBlockingQueue<>();
@@ -279,6 +285,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void an_interrupt_of_the_services_thread_costs_no_lock() throws Exception {
         LocalLocks locks = locks("us");
         BlockingQueue<Condition> problems = new LinkedBlockingQueue<>();

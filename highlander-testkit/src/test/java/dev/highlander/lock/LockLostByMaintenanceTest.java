@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the file a new time, and was not told. So another process is asked after all that a holder's process does to lock files.
  */
 @SuppressWarnings("deprecation") // also covers the released list of holders
+@Tag("thorough")
 class LockLostByMaintenanceTest {
     private static final Key KEY = Key.of("mail-relay");
 
@@ -129,9 +131,8 @@ class LockLostByMaintenanceTest {
                 }
             });
             AutoCloseable ours = OtherProcess.hold(directory.toString(), keys, listener);
-            for (String key : keys) {
+            for (int i = 0; i < keys.size(); i++) {
                 assertThat(granted.poll(60, TimeUnit.SECONDS)).as("a token").containsOnlyDigits();
-                assertThat(key).isNotEmpty();
             }
             for (String key : keys) {
                 assertThat(outside.ask(key)).as(key).isEqualTo("other");

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
  * number replays it.
  */
 class RandomFaultsTest {
-    private static final int TREES = Integer.getInteger("supervisor.trees", 10_000);
+    private static final int TREES =
+            Integer.getInteger("supervisor.trees", Boolean.getBoolean("highlander.thorough") ? 10_000 : 1_000);
     private static final long MS = 1_000_000L;
 
     private static final Logger LOG = Logger.getLogger("dev.highlander.supervisor");

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
  * model of OTP's supervisor does: the same starts and stops in the same order. A tree's number replays it.
  */
 class RandomTreesTest {
-    private static final int TREES = Integer.getInteger("supervisor.trees", 10_000);
+    private static final int TREES =
+            Integer.getInteger("supervisor.trees", Boolean.getBoolean("highlander.thorough") ? 10_000 : 1_000);
 
     private static final Logger LOG = Logger.getLogger("dev.highlander.supervisor");
 

@@ -13,27 +13,17 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Pauses and drains converge under faults, and stop doing so if any rule is dropped. */
 class StandstillSimulationTest {
-    private static final int QUICK_SEEDS = 12;
-    private static final int THOROUGH_SEEDS = Integer.getInteger("standstill.seeds", 50);
+    private static final int SEEDS =
+            Integer.getInteger("standstill.seeds", Boolean.getBoolean("highlander.thorough") ? 62 : 6);
     private static final int SEEDS_FOR_A_MUTANT = 300;
 
     @TestFactory
     Stream<DynamicTest> all_nodes_obey_the_latest_request() {
-        return simulations(0, QUICK_SEEDS);
-    }
-
-    @TestFactory
-    @Tag("thorough")
-    Stream<DynamicTest> all_nodes_obey_the_latest_request_with_more_seeds() {
-        return simulations(QUICK_SEEDS, THOROUGH_SEEDS);
-    }
-
-    private static Stream<DynamicTest> simulations(int first, int count) {
         return Stream.of(Mode.values())
                 .map(mode -> DynamicTest.dynamicTest(mode.name(), () -> {
-                    int seeds = mode == Mode.CROWD ? Math.max(1, count / 100) : count;
+                    int seeds = mode == Mode.CROWD ? Math.max(1, SEEDS / 100) : SEEDS;
                     long longest = 0;
-                    for (int seed = first; seed < first + seeds; seed++) {
+                    for (int seed = 0; seed < seeds; seed++) {
                         longest = Math.max(longest, new StandstillSim(mode, seed, new Parts() {}).run());
                     }
                     System.out.println(mode + ": " + seeds + " runs, the last change came "

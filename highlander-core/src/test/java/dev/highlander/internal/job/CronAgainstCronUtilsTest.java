@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares random expressions with an independent implementation, in UTC. */
 class CronAgainstCronUtilsTest {
+    private static final int EXPRESSIONS = Boolean.getBoolean("highlander.thorough") ? 3000 : 300;
     private static final List<String> MONTHS =
             List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
     private static final List<String> WEEKDAYS = List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
@@ -26,7 +27,7 @@ class CronAgainstCronUtilsTest {
 
     @Test
     void bothFindTheSameTicks() {
-        for (int i = 0; i < 3000; i++) {
+        for (int i = 0; i < EXPRESSIONS; i++) {
             String day = field(1, 31, List.of());
             String weekday = field(0, 7, WEEKDAYS);
             if ((day.startsWith("*/") && !weekday.equals("*")) || (weekday.startsWith("*/") && !day.equals("*"))) {

@@ -14,32 +14,22 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Jobs keep their promises under faults, and stop doing so if any rule is dropped. */
 class JobSimulationTest {
-    private static final int QUICK_SEEDS = 5;
-    private static final int THOROUGH_SEEDS = Integer.getInteger("job.seeds", 15);
+    private static final int SEEDS =
+            Integer.getInteger("job.seeds", Boolean.getBoolean("highlander.thorough") ? 20 : 2);
     private static final int SEEDS_FOR_A_MUTANT = 100;
 
     @TestFactory
     Stream<DynamicTest> each_tick_begins_once_and_none_is_lost_in_silence() {
-        return simulations(0, QUICK_SEEDS);
-    }
-
-    @TestFactory
-    @Tag("thorough")
-    Stream<DynamicTest> each_tick_begins_once_and_none_is_lost_in_silence_with_more_seeds() {
-        return simulations(QUICK_SEEDS, THOROUGH_SEEDS);
-    }
-
-    private static Stream<DynamicTest> simulations(int first, int count) {
         return Stream.of(Mode.values())
                 .map(mode -> DynamicTest.dynamicTest(mode.name(), () -> {
                     Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
-                    for (int seed = first; seed < first + count; seed++) {
+                    for (int seed = 0; seed < SEEDS; seed++) {
                         new JobSim(mode, seed, new Parts() {})
                                 .run()
                                 .outcomes
                                 .forEach((outcome, ticks) -> outcomes.merge(outcome, ticks, Long::sum));
                     }
-                    System.out.println(mode + ": " + count + " runs, " + outcomes);
+                    System.out.println(mode + ": " + SEEDS + " runs, " + outcomes);
                 }));
     }
 

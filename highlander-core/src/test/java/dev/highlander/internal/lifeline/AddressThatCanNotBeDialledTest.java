@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** One node announces an address of a kind that another one's JVM does not know: it still asks all others. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("thorough")
 class AddressThatCanNotBeDialledTest {
     /** Ends when the second of two has answered; the first one has an address of IPv6. */
     static final class Asks {

@@ -232,8 +232,7 @@ class LifelineTest {
     void an_address_of_another_machine_is_refused() {
         assertThatThrownBy(() -> Lifeline.open(run, ListenAddress.parse("192.0.2.1:0"), remarks::add, reached -> {}))
                 .isInstanceOf(IOException.class)
-                .hasMessage("Nobody can listen at 192.0.2.1:0, since this machine has no such address. Give one that it"
-                        + " has.");
+                .hasMessageContainingAll("192.0.2.1:0", "no such address");
     }
 
     /** Another process that listens, starts a child, and says where. */

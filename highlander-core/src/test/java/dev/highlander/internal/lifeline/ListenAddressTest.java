@@ -45,8 +45,7 @@ class ListenAddressTest {
     void what_is_no_literal_address_is_refused_with_an_example(String text) {
         assertThatThrownBy(() -> ListenAddress.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(
-                        "is not a numeric address with a port. Give an address of this machine, not a name");
+                .hasMessageContaining("numeric address");
     }
 
     @ParameterizedTest

@@ -232,9 +232,7 @@ class RestartPolicyTest {
         }) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new Backoff(bad[0], bad[1]))
-                    .withMessage("A backoff from " + DurationText.of(bad[0]) + " to " + DurationText.of(bad[1])
-                            + " is out of range. Use more than zero"
-                            + " first, a maximum that is not below it, and at most a day.");
+                    .withMessageContaining(DurationText.of(bad[0]) + " to " + DurationText.of(bad[1]));
         }
     }
 

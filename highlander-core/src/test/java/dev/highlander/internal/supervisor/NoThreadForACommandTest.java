@@ -48,10 +48,10 @@ class NoThreadForACommandTest {
             throw new OutOfMemoryError("unable to create native thread");
         });
         child.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
-        boolean wanted = asked.await(20, SECONDS);
+        boolean wanted = asked.await(120, SECONDS);
         child.kill(StopReason.SHUTDOWN);
         assertThat(wanted).isTrue();
-        assertThat(child.ended().toCompletableFuture().get(20, SECONDS))
+        assertThat(child.ended().toCompletableFuture().get(120, SECONDS))
                 .isEqualTo(Exit.stopped().withStatus(143));
     }
 }

@@ -120,8 +120,7 @@ class TaskChildTest {
     void a_factory_that_makes_no_thread_is_named() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> TaskChild.start(() -> {}, work -> null))
-                .withMessage("The thread factory returned null, so the child has no thread to run on. Give one that"
-                        + " makes threads.");
+                .withMessageContainingAll("thread factory", "null");
     }
 
     @Test

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A damaged note counted as absent, so its paused key ran. A frozen writer must not block the next one in silence. */
-class TroubledNoteFilesTest {
+/** A note in a file outlasts damage, a frozen writer and the cleaning of old files. */
+class NoteFilesTest {
     private static final String ID = UUID.randomUUID().toString();
 
     private final ManualTime time = ManualTime.create();
@@ -89,5 +91,17 @@ class TroubledNoteFilesTest {
         frozen.unlock();
         time.advance(Duration.ofSeconds(1));
         assertThat(done(second)).isTrue();
+    }
+
+    /** The system deletes files in {@code /tmp} that are ten days old. */
+    @Test
+    void a_note_gets_a_new_time_each_hour() throws Exception {
+        Path note = folder.resolve(ID + ".txt");
+        Files.setLastModifiedTime(note, FileTime.from(Instant.parse("2001-01-01T00:00:00Z")));
+
+        time.advance(Duration.ofMinutes(61));
+
+        assertThat(Files.getLastModifiedTime(note).toInstant()).isAfter(Instant.parse("2026-01-01T00:00:00Z"));
+        assertThat(note).hasContent("paused");
     }
 }

@@ -9,21 +9,22 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file that can't be read, such as one of another user, holds up no other text. */
-class UnreadableTextTest {
+/** Messages and notes stay readable beside a damaged file, and across locales. */
+class TextFolderTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
     @TempDir
     Path directory;
 
     @Test
-    void other_messages_arrive_and_the_file_is_deleted() throws IOException {
+    void an_unreadable_message_is_deleted_and_the_others_arrive() throws IOException {
         MessageFolder sender = new MessageFolder(directory, Namespace.DEFAULT, UUID.randomUUID());
         MessageFolder reader = new MessageFolder(directory, Namespace.DEFAULT, UUID.randomUUID());
         sender.write("first", NOW);
@@ -36,7 +37,7 @@ class UnreadableTextTest {
     }
 
     @Test
-    void other_notes_count() throws IOException {
+    void an_unreadable_note_is_named_and_the_others_count() throws IOException {
         TextFolder notes = new TextFolder(directory, "notes", Namespace.DEFAULT, UUID.randomUUID());
         notes.write("a", "kept");
         Path unreadable = addUnreadable("b.txt");
@@ -44,6 +45,22 @@ class UnreadableTextTest {
 
         assertThat(notes.read(notes.names(), (file, e) -> named.add(file))).isEqualTo(Map.of("a", "kept"));
         assertThat(named).containsExactly(unreadable);
+    }
+
+    @Test
+    void the_name_of_a_message_has_ascii_digits_in_any_locale() throws IOException {
+        Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("fa-IR"));
+        try {
+            new MessageFolder(directory, Namespace.DEFAULT, UUID.randomUUID()).write("text", Instant.now());
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
+
+        assertThat(new TextFolder(directory, "messages", Namespace.DEFAULT, UUID.randomUUID()).names())
+                .singleElement()
+                .asString()
+                .matches("[0-9]{19}-[0-9a-f-]{36}");
     }
 
     private Path addUnreadable(String name) throws IOException {

@@ -2,7 +2,10 @@ package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.hint.PlacementMessage;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
@@ -11,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node that could get no key said that it waits for one. So a move to it stopped the healthy holder for over a minute. */
-class MoveToARefusedNodeTest {
+/** What a standby says and does while the next holder of a key is chosen. */
+class SuccessorOfAKeyTest {
     private final ManualTime time = ManualTime.create();
     private final FakeLocks fake = FakeLocks.withoutLease(time);
 
@@ -26,6 +29,23 @@ class MoveToARefusedNodeTest {
 
         fake.condition(Condition.connecting(new Condition.Problem("FIRST_WAIT", "It waits.", "Wait.")));
         assertThat(answer()).contains(" leaves ", "FIRST_WAIT");
+    }
+
+    @Test
+    void a_grant_that_overtakes_the_naming_of_another_node_is_given_back() {
+        Singleton job = Highlander.with(fake).withoutShutdownHook().start(ChildSpec.service("job", () -> () -> {}));
+        time.runUntilIdle();
+        Messages messages = fake.messages().orElseThrow();
+        messages.listen(text -> fake.grant(Key.of("job")));
+
+        PlacementMessage next = new PlacementMessage.Next("another", List.of(PlacementMessage.hash("job")));
+        PlacementMessage.write(List.of(next)).forEach(messages::send);
+        time.runUntilIdle();
+
+        assertThat(job.state()).isEqualTo(State.STANDBY);
+        assertThat(fake.holds()).singleElement().matches(FakeLocks.FakeHold::isReleased);
+        ((OpenSingleton) job).beginToClose();
+        time.runUntilIdle();
     }
 
     private String answer() {

@@ -1,6 +1,7 @@
 package dev.highlander.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -11,8 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code builder.directory(shared);} did nothing and said nothing, so the process locked elsewhere than the others. */
-class DiscardedBuilderTest {
+/** Mistakes in the settings that would make a process lock in another directory than the others. */
+class LocalLocksBuilderTest {
     private final Logger log = Logger.getLogger("dev.highlander.lock");
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
@@ -54,5 +55,26 @@ class DiscardedBuilderTest {
         template.open().close();
 
         assertThat(warnings).isEmpty();
+    }
+
+    /** Only a shell replaces {@code ~}, and not after {@code --directory=}. */
+    @Test
+    void a_leading_tilde_is_refused() {
+        for (String path : List.of("~", "~/target/locks", "~relay/locks")) {
+            assertThatThrownBy(() -> LocalLocks.open(Path.of(path)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("\"" + path + "\"")
+                    .hasMessageContaining("absolute path")
+                    .hasMessageContaining("./" + path);
+            assertThat(Path.of(path)).doesNotExist();
+        }
+    }
+
+    @Test
+    void a_tilde_may_begin_a_later_name() {
+        Path path = Path.of("./target/~locks");
+        try (LocalLocks locks = LocalLocks.open(path)) {
+            assertThat(locks.directory()).hasFileName("~locks");
+        }
     }
 }
