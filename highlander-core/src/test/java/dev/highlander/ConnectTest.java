@@ -70,6 +70,7 @@ class ConnectTest {
     }
 
     @RepeatedTest(100) // The release of the key races with the close of the locks.
+    @Tag("thorough")
     void a_child_may_close_and_the_locks_close_after_it_has_ended() throws Exception {
         Highlander highlander = Highlander.connect(settings("first"));
         CountDownLatch returned = new CountDownLatch(1);

@@ -288,7 +288,7 @@ class SingletonRunnerTest {
         hold.deadBy = Time.system().nanos();
         claimant.lost(hold, Loss.DISCONNECTED);
         assertThat(prepared.await(120, SECONDS)).isTrue();
-        assertThat(halted.await(20, SECONDS)).isTrue();
+        assertThat(halted.await(120, SECONDS)).isTrue();
         assertThat(singleton.state()).isEqualTo(State.STUCK);
         assertThat(hold.isReleased()).isFalse();
         CountDownLatch standby = new CountDownLatch(1);

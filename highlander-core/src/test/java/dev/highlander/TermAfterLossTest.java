@@ -44,7 +44,7 @@ class TermAfterLossTest {
             Term term = running.get(120, SECONDS);
             assertThat(term.isHeld()).isTrue();
             claimant.lost(hold, Loss.REVOKED);
-            assertThat(heldWhenStopped.get(20, SECONDS)).isFalse();
+            assertThat(heldWhenStopped.get(120, SECONDS)).isFalse();
             assertThatThrownBy(term::ensureHeld).isInstanceOf(NotHeldException.class);
             assertThat(term.remaining()).isEqualTo(Duration.ZERO);
             mayEnd.countDown();

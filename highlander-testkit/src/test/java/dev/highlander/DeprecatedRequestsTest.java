@@ -1,6 +1,7 @@
 package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.highlander.Handover.Outcome;
 import dev.highlander.Standstill.Kind;
@@ -19,6 +20,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** The static methods that 0.2.0 released for the command line still reach the nodes. */
 @SuppressWarnings("deprecation")
@@ -53,6 +55,7 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_key_is_located_moved_and_given_up() throws Exception {
         Singleton second = relay("b");
         Predicate<Handover> isDone = handover -> handover.outcome() == Outcome.DONE;
@@ -69,6 +72,7 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_pause_begins_is_listed_and_ends() throws Exception {
         Compliance begun = ask(
                 () -> Compliance.begin(messages, notes, Kind.KEY, "relay", "anna", Duration.ofSeconds(1)),

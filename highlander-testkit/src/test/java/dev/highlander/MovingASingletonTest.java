@@ -1,6 +1,7 @@
 package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.highlander.Handover.Outcome;
 import dev.highlander.lock.Messages;
@@ -15,8 +16,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
+@Tag("thorough")
 class MovingASingletonTest extends NodesOfOneMachine {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -43,6 +47,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void any_node_can_ask_the_holder_to_step_down() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(PATIENCE)).isTrue();
@@ -58,6 +63,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_singleton_moves_to_the_node_that_is_named_and_passes_over_all_others() throws Exception {
         List<Singleton> all = new ArrayList<>();
         for (String name : List.of("a", "b", "c", "d")) {
@@ -72,6 +78,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_paused_key_runs_nowhere_until_it_is_resumed() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(PATIENCE)).isTrue();
@@ -91,6 +98,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_late_repetition_does_not_undo_a_newer_request() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(PATIENCE)).isTrue();
@@ -113,6 +121,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void nothing_moves_to_a_node_that_does_not_wait_for_the_key() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(PATIENCE)).isTrue();
@@ -124,6 +133,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     /** A node that was away may hear of a pause after its end. */
     @Test
+    @Execution(CONCURRENT)
     void the_store_wins_over_a_late_text() throws Exception {
         Singleton relay = relay("a");
         assertThat(relay.awaitRunning(PATIENCE)).isTrue();

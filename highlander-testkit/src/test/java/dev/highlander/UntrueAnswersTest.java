@@ -1,6 +1,7 @@
 package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.highlander.Receipt.Outcome;
 import dev.highlander.internal.shared.SharedRecord;
@@ -13,11 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Requests reported a success although they had changed nothing. These tests use real nodes, on lock files. */
 @Tag("thorough")
-@Execution(ExecutionMode.CONCURRENT)
 class UntrueAnswersTest extends NodesOfOneMachine {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -32,6 +31,7 @@ class UntrueAnswersTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_misspelt_name_changes_nothing_unless_it_is_forced() throws Exception {
         Highlander web = node("web-1");
         running(web);
@@ -49,6 +49,7 @@ class UntrueAnswersTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void an_undrain_says_which_drain_still_holds() throws Exception {
         LocalLocks locks = LocalLocks.builder().directory(directory).open();
         opened.add(locks);
@@ -68,6 +69,7 @@ class UntrueAnswersTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_step_down_waits_for_the_stop_and_warns_if_no_other_node_waits() throws Exception {
         Highlander a = node("a");
         AtomicBoolean hasStopped = new AtomicBoolean();
@@ -88,6 +90,7 @@ class UntrueAnswersTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_move_back_after_a_step_down_names_the_step_down() throws Exception {
         Highlander a = node("a");
         running(a).stepDown(Duration.ofMinutes(5));
@@ -101,6 +104,7 @@ class UntrueAnswersTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_node_that_takes_only_stored_requests_keeps_its_key_and_says_why() throws Exception {
         Highlander a = node("a").storedRequestsOnly();
         Singleton relay = running(a);
@@ -117,6 +121,7 @@ class UntrueAnswersTest extends NodesOfOneMachine {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void a_damaged_note_stops_its_key_and_shows_until_a_request_replaces_it() throws Exception {
         Highlander a = node("a");
         Singleton relay = running(a);

@@ -84,7 +84,8 @@ class KeyTest {
             "a", "e\u0301", " ", "\u00a0", "\u200b", "\u200d", "\ufe0f", "\u0301", "#", "\u212b", "\u0645", "\u2764"
         };
         Random random = new Random(1);
-        for (int i = 0; i < 20_000; i++) {
+        int texts = Boolean.getBoolean("highlander.thorough") ? 20_000 : 2_000;
+        for (int i = 0; i < texts; i++) {
             StringBuilder text = new StringBuilder("\u200b");
             for (int n = random.nextInt(8); n >= 0; n--) {
                 text.append(parts[random.nextInt(parts.length)]);

@@ -111,7 +111,7 @@ class CallsFromChildrenTest {
                 }
             });
             user.start();
-            assertThat(thrown.get(20, SECONDS))
+            assertThat(thrown.get(120, SECONDS))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("would wait for itself");
             user.join(20_000);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -70,6 +71,7 @@ class CommandTest {
     }
 
     @Test
+    @Tag("thorough")
     void it_may_clean_up_at_its_stop() throws Exception {
         Path ready = fifo("ready");
         start("trap 'echo bye > last; exit 0' TERM; echo ready > ready; while :; do sleep 1; done");
@@ -80,6 +82,7 @@ class CommandTest {
     }
 
     @Test
+    @Tag("thorough")
     void what_ignores_the_term_is_killed() throws Exception {
         Path ready = fifo("ready");
         start("trap '' TERM; echo ready > ready; while :; do sleep 60; done");
@@ -91,6 +94,7 @@ class CommandTest {
     }
 
     @Test
+    @Tag("thorough")
     void its_descendants_are_stopped_too() throws Exception {
         Path ready = fifo("ready");
         start("sh -c 'sleep 60 & echo $! > ready; wait'; wait");
@@ -101,6 +105,7 @@ class CommandTest {
     }
 
     @Test
+    @Tag("thorough")
     void it_has_not_ended_before_its_descendants_have() throws Exception {
         Path ready = fifo("ready");
         start("sh -c 'trap \"\" TERM; echo $PPID $$ > ready; exec sleep 60' & wait");

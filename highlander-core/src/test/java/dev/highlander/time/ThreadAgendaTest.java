@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -108,6 +109,7 @@ class ThreadAgendaTest {
 
     @Test
     @Timeout(15)
+    @Tag("thorough")
     void many_cancelled_timers_cost_little() throws Exception {
         CountDownLatch hold = holdUp();
         List<Agenda.Timer> timers = new ArrayList<>();

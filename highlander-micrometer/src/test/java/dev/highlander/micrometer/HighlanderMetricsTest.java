@@ -205,6 +205,17 @@ class HighlanderMetricsTest {
         assertThat(registry.get("highlander.check").timer().count()).isZero();
     }
 
+    @Test
+    void the_lease_of_closed_metrics_gives_way_to_the_next_one() {
+        metrics.close();
+        FakeLocks shorter = FakeLocks.withLease(time, Lease.of(Duration.ofSeconds(5)));
+        HighlanderMetrics next = HighlanderMetrics.of(registry, shorter, List.of(Tag.of("site", "a")));
+
+        assertThat(registry.get("highlander.lease").timeGauge().value(TimeUnit.SECONDS))
+                .isEqualTo(5);
+        next.close();
+    }
+
     private Singleton start() {
         Singleton singleton = highlander.start(KEY, ChildSpec.of("relay", this::child));
         time.runUntilIdle();

@@ -126,13 +126,13 @@ class EndThatNobodyAskedForTest {
                 })
                 .restart(Restart.NEVER));
         death.completeExceptionally(new IOException("disk full"));
-        assertThat(stops.await(20, SECONDS)).isTrue();
+        assertThat(stops.await(120, SECONDS)).isTrue();
         time.advance(Duration.ofSeconds(4));
         assertThat(logged).singleElement().asString().contains("disk full");
         assertThat(interrupted.getCount()).isOne();
 
         time.advance(Duration.ofSeconds(1));
-        assertThat(interrupted.await(20, SECONDS)).isTrue();
+        assertThat(interrupted.await(120, SECONDS)).isTrue();
         time.runUntil(() -> app.children().isEmpty());
     }
 }

@@ -71,6 +71,7 @@ final class SimulatedNodes {
     private final Watcher watcher;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
+    private final Map<String, List<StandstillMessage>> parsed = new HashMap<>();
     private long number;
 
     SimulatedNodes(long seed, StandstillSim.Parts parts, Store store, Watcher watcher) {
@@ -203,7 +204,7 @@ final class SimulatedNodes {
                 return;
             }
             step(time -> {
-                for (StandstillMessage each : StandstillMessage.parse(text)) {
+                for (StandstillMessage each : parsed.computeIfAbsent(text, StandstillMessage::parse)) {
                     if (each instanceof Change change) {
                         heard.add(change);
                     } else if (each instanceof Roll roll) {

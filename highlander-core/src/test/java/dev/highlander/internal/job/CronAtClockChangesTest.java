@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CronAtClockChangesTest {
@@ -39,18 +40,21 @@ class CronAtClockChangesTest {
     }
 
     @Test
+    @Tag("thorough")
     void lordHoweChangesByHalfAnHour() {
         compareWithTheDaemon("Australia/Lord_Howe", "2024-04-07", -30);
         compareWithTheDaemon("Australia/Lord_Howe", "2024-10-06", 30);
     }
 
     @Test
+    @Tag("thorough")
     void saoPauloChangedAtMidnight() {
         compareWithTheDaemon("America/Sao_Paulo", "2018-02-18", -60);
         compareWithTheDaemon("America/Sao_Paulo", "2018-11-04", 60);
     }
 
     @Test
+    @Tag("thorough")
     void apiaLostADayAndKwajaleinRepeatedOne() {
         compareWithTheDaemon("Pacific/Apia", "2011-12-30", 24 * 60);
         compareWithTheDaemon("Pacific/Kwajalein", "1969-09-30", -23 * 60);

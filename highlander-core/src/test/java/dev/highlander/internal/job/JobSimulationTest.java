@@ -50,7 +50,10 @@ class JobSimulationTest {
                 new JobSim(mutant.mode, seed, mutant).run();
             } catch (AssertionError e) {
                 if (e.getMessage().contains(mutant.complaint)) {
-                    new JobSim(mutant.mode, seed, new Parts() {}).run(); // the mutant must be the cause
+                    // The mutant must be the cause. The first test shows that for the lower seeds.
+                    if (seed >= SEEDS) {
+                        new JobSim(mutant.mode, seed, new Parts() {}).run();
+                    }
                     return e.getMessage();
                 }
             }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -76,6 +77,7 @@ class LifelinesTest {
     }
 
     @Test
+    @Tag("thorough")
     void an_announcement_is_dead_when_both_its_processes_are_killed_and_not_before() throws Exception {
         Process guard = process();
         Process node = process();
@@ -146,6 +148,7 @@ class LifelinesTest {
 
     /** Behind a local proxy, the loopback address of a holder on another machine means another process here. */
     @Test
+    @Tag("thorough")
     void another_process_at_the_address_proves_nothing_and_both_nodes_report_that() throws Exception {
         Process stranger = process();
         String address = stranger.inputReader(StandardCharsets.UTF_8).readLine().split(" ", -1)[1];

@@ -9,6 +9,7 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -39,6 +40,7 @@ class NoThreadForACommandTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_command_ends_after_its_descendants() throws Exception {
         Process process = new ProcessBuilder("sh", "-c", "(trap '' TERM; echo ready; exec sleep 1000) & wait").start();
         assertThat(process.getInputStream().read()).isEqualTo('r');

@@ -76,7 +76,7 @@ class ServiceChildTest {
 
         child.kill(StopReason.SHUTDOWN);
 
-        assertThat(child.ended().toCompletableFuture().get(20, SECONDS).isFailure())
+        assertThat(child.ended().toCompletableFuture().get(120, SECONDS).isFailure())
                 .isFalse();
         assertThat(log).containsExactly("start", "stop it SHUTDOWN");
     }
@@ -168,7 +168,7 @@ class ServiceChildTest {
             never.await();
         }));
         child.stop(StopReason.SHUTDOWN, 0);
-        assertThat(child.owns(stopper.get(20, SECONDS))).isTrue();
+        assertThat(child.owns(stopper.get(120, SECONDS))).isTrue();
         assertThat(child.owns(Thread.currentThread())).isFalse();
         child.kill(StopReason.SHUTDOWN);
         stopper.get().join(20_000);

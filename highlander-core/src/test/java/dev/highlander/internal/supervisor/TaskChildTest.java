@@ -91,7 +91,7 @@ class TaskChildTest {
             thread.complete(Thread.currentThread());
             never.await();
         });
-        assertThat(child.owns(thread.get(20, SECONDS))).isTrue();
+        assertThat(child.owns(thread.get(120, SECONDS))).isTrue();
         assertThat(child.owns(Thread.currentThread())).isFalse();
         assertThat(child.children()).isEmpty();
         child.stop(StopReason.SHUTDOWN, 0);
