@@ -30,9 +30,11 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The directions in which the packages of core may depend on each other. */
+@Tag("thorough")
 class ArchitectureTest {
     private static final String TOP = "dev.highlander";
     private static final String LOCK = "dev.highlander.lock";

@@ -122,6 +122,7 @@ class ConnectTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_node_and_a_visitor_see_the_same_status_of_their_namespace() throws Exception {
         LockSettings billing = settings("first").namespace(new Namespace("billing"));
         try (Highlander highlander = Highlander.connect(billing)) {

@@ -10,11 +10,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** The random trees see: a supervisor with any one mistake is told from a right one within so many of them. */
-@Tag("thorough")
 class SupervisorMutantsTest {
     private static final Logger LOG = Logger.getLogger("dev.highlander.supervisor");
 
