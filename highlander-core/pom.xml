@@ -79,8 +79,8 @@
                 <param>dev.highlander.internal.singleton.SingletonMachine*</param>
                 <param>dev.highlander.internal.singleton.RestartPolicy</param>
                 <param>dev.highlander.internal.singleton.ProgressWatch</param>
-                <param>dev.highlander.internal.hint.StandstillMachine</param>
-                <param>dev.highlander.internal.hint.StandstillRecords</param>
+                <param>dev.highlander.internal.request.StandstillMachine</param>
+                <param>dev.highlander.internal.request.StandstillRecords</param>
                 <param>dev.highlander.internal.shared.Gossip</param>
                 <param>dev.highlander.internal.shared.Stamp</param>
                 <param>dev.highlander.internal.lifeline.Certificate*</param>
@@ -102,12 +102,12 @@
                 <param>dev.highlander.internal.singleton.SingletonMachineWalkTest</param>
                 <param>dev.highlander.internal.singleton.RestartPolicyTest</param>
                 <param>dev.highlander.internal.singleton.ProgressWatchTest</param>
-                <param>dev.highlander.internal.hint.StandstillMachineTest</param>
-                <param>dev.highlander.internal.hint.StandstillSimulationTest</param>
+                <param>dev.highlander.internal.request.StandstillMachineTest</param>
+                <param>dev.highlander.internal.request.StandstillSimulationTest</param>
                 <param>dev.highlander.internal.shared.GossipTest</param>
                 <param>dev.highlander.internal.lifeline.CertificatesTest</param>
                 <param>dev.highlander.internal.lifeline.WatchlistTest</param>
-                <param>dev.highlander.internal.shared.RecordStoreTest</param>
+                <param>dev.highlander.internal.shared.StoredRequestsTest</param>
                 <param>dev.highlander.supervisor.SupervisorMachineTest</param>
                 <param>dev.highlander.supervisor.SupervisorMachineOddEndsTest</param>
                 <param>dev.highlander.supervisor.BackoffInATreeTest</param>

@@ -107,8 +107,8 @@
                 <include>dev/highlander/supervisor/Shutdown.class</include>
                 <include>dev/highlander/lock/Lease.class</include>
                 <!-- Which drains and pauses a node obeys. -->
-                <include>dev/highlander/internal/hint/StandstillMachine*.class</include>
-                <include>dev/highlander/internal/hint/StandstillRecords.class</include>
+                <include>dev/highlander/internal/request/StandstillMachine*.class</include>
+                <include>dev/highlander/internal/request/StandstillRecords.class</include>
                 <include>dev/highlander/internal/shared/Gossip.class</include>
                 <include>dev/highlander/internal/shared/Stamp.class</include>
                 <!-- Who may run it: the pure protocol, what it hears and says, and until when a hold is trusted. -->

@@ -9,13 +9,17 @@ module dev.highlander.core {
     exports dev.highlander.lock;
     exports dev.highlander.spi;
     exports dev.highlander.supervisor;
-    exports dev.highlander.internal.hint to
+    exports dev.highlander.internal.job.record to
             dev.highlander.page;
-    exports dev.highlander.internal.job to
+    exports dev.highlander.internal.job.request to
             dev.highlander.page;
     exports dev.highlander.internal.lifeline to
             dev.highlander.postgres;
+    exports dev.highlander.internal.request to
+            dev.highlander.page;
     exports dev.highlander.internal.singleton to
+            dev.highlander.page;
+    exports dev.highlander.internal.status to
             dev.highlander.page;
     exports dev.highlander.internal.thread to
             dev.highlander.cluster,

@@ -1,7 +1,7 @@
 package dev.highlander;
 
 import dev.highlander.Standstill.Kind;
-import dev.highlander.internal.hint.Requester;
+import dev.highlander.internal.request.Requester;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Notes;
 import java.time.Duration;

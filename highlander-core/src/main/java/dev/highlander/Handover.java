@@ -1,6 +1,6 @@
 package dev.highlander;
 
-import dev.highlander.internal.hint.Requester;
+import dev.highlander.internal.request.Requester;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.time.Duration;

@@ -1,13 +1,12 @@
 package dev.highlander;
 
-import dev.highlander.internal.hint.LocationMessage;
-import dev.highlander.internal.hint.Mobility;
-import dev.highlander.internal.hint.Placement;
-import dev.highlander.internal.hint.Requester;
-import dev.highlander.internal.hint.StatusReader;
-import dev.highlander.internal.job.History;
 import dev.highlander.internal.job.JobsStart;
-import dev.highlander.internal.job.RunNow;
+import dev.highlander.internal.job.request.History;
+import dev.highlander.internal.job.request.RunNow;
+import dev.highlander.internal.location.LocationMessage;
+import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.placement.Placement;
+import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.NodeRuntime;
 import dev.highlander.internal.singleton.OfAgent;
@@ -21,6 +20,7 @@ import dev.highlander.internal.singleton.SingletonMachine.Restarts;
 import dev.highlander.internal.singleton.SingletonRunner;
 import dev.highlander.internal.singleton.SpecFromTerm;
 import dev.highlander.internal.singleton.StartWithTerm;
+import dev.highlander.internal.status.StatusReader;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.JobTask;

@@ -1,7 +1,7 @@
 package dev.highlander;
 
-import dev.highlander.internal.hint.LocationMessage;
-import dev.highlander.internal.hint.Requester;
+import dev.highlander.internal.location.LocationMessage;
+import dev.highlander.internal.request.Requester;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package dev.highlander;
 
-import dev.highlander.internal.job.JobRecord;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Node;

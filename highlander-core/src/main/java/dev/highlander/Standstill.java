@@ -1,7 +1,7 @@
 package dev.highlander;
 
-import dev.highlander.internal.hint.StatusReader;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.status.StatusReader;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.highlander;
 
-import dev.highlander.internal.hint.StatusReader;
+import dev.highlander.internal.status.StatusReader;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.LocksUnavailableException;

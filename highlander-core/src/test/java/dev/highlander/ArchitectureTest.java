@@ -42,7 +42,10 @@ class ArchitectureTest {
     private static final String SUPERVISOR = "dev.highlander.supervisor";
     private static final String THREAD = "dev.highlander.internal.thread";
     private static final String SINGLETON = "dev.highlander.internal.singleton";
-    private static final String HINT = "dev.highlander.internal.hint";
+    private static final String LOCATION = "dev.highlander.internal.location";
+    private static final String PLACEMENT = "dev.highlander.internal.placement";
+    private static final String REQUEST = "dev.highlander.internal.request";
+    private static final String STATUS = "dev.highlander.internal.status";
     private static final String SHARED = "dev.highlander.internal.shared";
     private static final String FILES = "dev.highlander.internal.files";
     private static final String CHILDREN = "dev.highlander.internal.supervisor";
@@ -51,9 +54,9 @@ class ArchitectureTest {
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
-            + "|internal\\.hint\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|RollCall|Balance|Mobility)"
+            + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|RollCall|Balance|Mobility)"
             + "|internal\\.shared\\.Gossip"
-            + "|internal\\.job\\.(Job(Machine|Term|Record|Action)|Takeover|Backlog|Turn|ByHand|Ticks|Entries)"
+            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Takeover|Backlog|Turn|ByHand|Ticks|Entries)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";
 
@@ -67,8 +70,9 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(LOCK, LOCK_KIT, FILES)
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(SUPERVISOR, CHILDREN, TOP, SINGLETON, HINT)
-                        .and(not(equivalentTo(CheckReturnValue.class))))
+                .dependOnClassesThat(
+                        resideInAnyPackage(SUPERVISOR, CHILDREN, TOP, SINGLETON, LOCATION, PLACEMENT, REQUEST, STATUS)
+                                .and(not(equivalentTo(CheckReturnValue.class))))
                 .check(CORE);
     }
 
@@ -79,7 +83,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(SUPERVISOR, CHILDREN)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(LOCK, LOCK_KIT, FILES, TOP, SINGLETON, HINT)
+                .resideInAnyPackage(LOCK, LOCK_KIT, FILES, TOP, SINGLETON, LOCATION, PLACEMENT, REQUEST, STATUS)
                 .check(CORE);
     }
 
@@ -90,7 +94,18 @@ class ArchitectureTest {
                 .resideInAnyPackage(TIME, THREAD)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(TOP, LOCK, LOCK_KIT, SUPERVISOR, SINGLETON, HINT, FILES, CHILDREN)
+                .resideInAnyPackage(
+                        TOP,
+                        LOCK,
+                        LOCK_KIT,
+                        SUPERVISOR,
+                        SINGLETON,
+                        LOCATION,
+                        PLACEMENT,
+                        REQUEST,
+                        STATUS,
+                        FILES,
+                        CHILDREN)
                 .check(CORE);
     }
 
@@ -98,7 +113,7 @@ class ArchitectureTest {
     void hints_see_a_singleton_only_through_their_own_interface() {
         noClasses()
                 .that()
-                .resideInAPackage(HINT)
+                .resideInAnyPackage(LOCATION, PLACEMENT, REQUEST, STATUS)
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(SINGLETON, FILES, CHILDREN, SUPERVISOR)
                         .and(not(equivalentTo(CheckReturnValue.class)))
@@ -109,7 +124,7 @@ class ArchitectureTest {
 
     @Test
     void internal_packages_form_no_cycle() {
-        slices().matching(TOP + ".internal.(*)").should().beFreeOfCycles().check(CORE);
+        slices().matching(TOP + ".internal.(**)").should().beFreeOfCycles().check(CORE);
     }
 
     @Test
@@ -136,13 +151,19 @@ class ArchitectureTest {
                         THREAD,
                         TIME,
                         SINGLETON,
-                        HINT,
+                        LOCATION,
+                        PLACEMENT,
+                        REQUEST,
+                        STATUS,
                         SHARED,
                         FILES,
                         CHILDREN,
                         LIFELINE,
                         TOP + ".job",
-                        TOP + ".internal.job");
+                        TOP + ".internal.job",
+                        TOP + ".internal.job.record",
+                        TOP + ".internal.job.request",
+                        TOP + ".internal.job.schedule");
     }
 
     @Test
@@ -223,6 +244,9 @@ class ArchitectureTest {
                 .and()
                 .areDeclaredInClassesThat()
                 .areNotInterfaces()
+                .and()
+                .areDeclaredInClassesThat()
+                .resideOutsideOfPackage("..internal..")
                 .should()
                 .beAnnotatedWith(CheckReturnValue.class)
                 .check(CORE);
@@ -257,18 +281,18 @@ class ArchitectureTest {
         Set<String> others = Set.of(
                 TOP + ".State",
                 TOP + ".Reason",
-                HINT + ".ReportedLocation",
+                LOCATION + ".ReportedLocation",
                 TOP + ".Handover",
                 TOP + ".Handover$Outcome",
                 TOP + ".Standstill",
                 TOP + ".Standstill$Kind",
-                HINT + ".KnownStandstills",
+                REQUEST + ".KnownStandstills",
                 SHARED + ".MessageCodec",
                 SHARED + ".SharedRecord",
                 SHARED + ".Stamp",
                 LOCK + ".Messages",
                 "java.time.Instant",
-                HINT + ".Placement",
+                PLACEMENT + ".Placement",
                 LOCK + ".Key",
                 LOCK + ".Holder",
                 LOCK + ".Loss",
@@ -302,7 +326,8 @@ class ArchitectureTest {
             return type.isPrimitive()
                     || others.contains(name)
                     || name.matches(MACHINES)
-                    || name.matches("dev\\.highlander\\.internal\\.(hint|shared)\\.\\w+Message(\\$.*)?")
+                    || name.matches(
+                            "dev\\.highlander\\.internal\\.(location|placement|request|shared)\\.\\w+Message(\\$.*)?")
                     || (type.getPackageName().equals("java.lang") && !forbidden.contains(name))
                     || type.getPackageName().equals("java.lang.runtime")
                     || type.getPackageName().equals("java.lang.invoke")

@@ -2,10 +2,10 @@ package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.internal.hint.Mobility;
-import dev.highlander.internal.hint.MoveMessage;
-import dev.highlander.internal.hint.StandstillMessage;
-import dev.highlander.internal.hint.StandstillMessage.Subject;
+import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.request.StandstillMessage;
+import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;

@@ -2,7 +2,7 @@ package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.internal.hint.PlacementMachine;
+import dev.highlander.internal.placement.PlacementMachine;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;

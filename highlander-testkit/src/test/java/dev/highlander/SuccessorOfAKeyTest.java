@@ -2,7 +2,7 @@ package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.internal.hint.PlacementMessage;
+import dev.highlander.internal.placement.PlacementMessage;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;

@@ -6,7 +6,7 @@ import dev.highlander.cli.place.Ledger;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.HistoryText;
 import dev.highlander.cli.report.JobsText.Check;
-import dev.highlander.internal.job.History;
+import dev.highlander.internal.job.request.History;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.StatusSource;
 import dev.highlander.cli.report.StatusText;
-import dev.highlander.internal.hint.Requester;
+import dev.highlander.internal.request.Requester;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.LockService.Visit;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package dev.highlander.job;
 
-import dev.highlander.internal.job.History;
-import dev.highlander.internal.job.JobRecord;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.request.History;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.spi.LockService;

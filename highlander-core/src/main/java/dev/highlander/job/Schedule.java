@@ -1,6 +1,6 @@
 package dev.highlander.job;
 
-import dev.highlander.internal.job.Cron;
+import dev.highlander.internal.job.schedule.Cron;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.DurationText;
 import java.time.Duration;

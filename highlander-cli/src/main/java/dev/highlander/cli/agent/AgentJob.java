@@ -12,7 +12,7 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.report.Listing;
 import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.Launch;
-import dev.highlander.internal.hint.Mobility;
+import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;

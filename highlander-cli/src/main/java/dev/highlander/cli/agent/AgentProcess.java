@@ -18,7 +18,7 @@ import dev.highlander.cli.run.Run;
 import dev.highlander.cli.run.ServiceManager;
 import dev.highlander.cli.run.Signals;
 import dev.highlander.cli.run.StatusServer;
-import dev.highlander.internal.hint.Survey;
+import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -67,7 +67,7 @@ public final class AgentProcess {
         this.account = account;
         this.outputs = new OutputFolder(outputDirectory, to.namespace);
         this.parts = new Agent.Parts(
-                Survey.machineOf(to.how.node().name()) + " "
+                DirectorySnapshot.machineOf(to.how.node().name()) + " "
                         + file.toAbsolutePath().normalize(),
                 to.place,
                 to.namespace,

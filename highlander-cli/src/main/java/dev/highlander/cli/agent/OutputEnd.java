@@ -1,6 +1,6 @@
 package dev.highlander.cli.agent;
 
-import dev.highlander.internal.job.LastOutput;
+import dev.highlander.internal.job.record.LastOutput;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Arrays;

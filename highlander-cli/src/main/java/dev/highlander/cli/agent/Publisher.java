@@ -1,7 +1,7 @@
 package dev.highlander.cli.agent;
 
 import dev.highlander.cli.report.Listing;
-import dev.highlander.internal.job.AgentRecords;
+import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;

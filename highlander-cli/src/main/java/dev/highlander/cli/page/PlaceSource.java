@@ -5,7 +5,7 @@ import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.place.Place;
-import dev.highlander.internal.job.LastOutput;
+import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;

@@ -6,13 +6,13 @@ import dev.highlander.cli.report.JobFiles;
 import dev.highlander.cli.report.Listing;
 import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
-import dev.highlander.internal.hint.Attendance;
-import dev.highlander.internal.hint.ClaimsMessage;
-import dev.highlander.internal.hint.Requester;
-import dev.highlander.internal.hint.Sentences;
-import dev.highlander.internal.hint.StatusReader;
-import dev.highlander.internal.hint.Survey;
-import dev.highlander.internal.job.History;
+import dev.highlander.internal.job.request.History;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.status.StatusReader;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -44,7 +44,7 @@ final class Overview {
     private final Status status;
     private final Optional<Key> only;
     private final List<String> gaps;
-    private Optional<Attendance> polled = Optional.empty();
+    private Optional<LivingNodes> polled = Optional.empty();
     private List<ClaimsMessage> claims = List.of();
     private boolean storesRuns;
 
@@ -96,9 +96,9 @@ final class Overview {
             if (asksFreely
                     || !further.isEmpty()
                     || history.filter(History::hasAgents).isPresent()) {
-                Survey survey = reader.survey();
+                DirectorySnapshot snapshot = reader.snapshot();
                 List<Listing> listings = service.visit((nodes, notes, patience) ->
-                        listings(new Requester(nodes, notes, "", Node.here().name(), patience), survey, further));
+                        listings(new Requester(nodes, notes, "", Node.here().name(), patience), snapshot, further));
                 files = JobFiles.of(listings, held(), only);
                 if (listings.isEmpty()
                         && held().isEmpty()
@@ -106,7 +106,7 @@ final class Overview {
                     add("No agent answers. If none is running, their jobs do not run either.");
                 }
                 if (asksFreely && history.isPresent() && lacksRecords(history.get(), files)) {
-                    history = Optional.of(History.read(service, directory, Optional.of(survey)));
+                    history = Optional.of(History.read(service, directory, Optional.of(snapshot)));
                 }
             }
         } catch (UnsupportedOperationException e) {
@@ -150,7 +150,7 @@ final class Overview {
                 jobs,
                 storesRuns,
                 declared,
-                polled.isPresent() ? polled.get() : reader.attendance(),
+                polled.isPresent() ? polled.get() : reader.livingNodes(),
                 claims,
                 refusing);
     }
@@ -162,18 +162,18 @@ final class Overview {
                 key, key.toString(), schedule, none, none, none, false, false, Optional.empty(), List.of(), Map.of());
     }
 
-    private List<Listing> listings(Requester requester, Survey survey, List<String> further)
+    private List<Listing> listings(Requester requester, DirectorySnapshot snapshot, List<String> further)
             throws InterruptedException {
         for (int calls = 1; ; calls++) {
             String call = UUID.randomUUID().toString();
             List<String> questions = Stream.concat(Stream.of(Listing.question(call)), further.stream())
                     .toList();
-            Requester.Poll poll = requester.poll(questions, survey, Optional.empty());
+            Requester.Poll poll = requester.poll(questions, snapshot, Optional.empty());
             Listing.Answers answers = Listing.answersTo(call, poll.texts());
             if (answers.isWhole() || calls == MOST_CALLS) {
                 List<String> silent = new ArrayList<>(poll.nodes().silent());
                 answers.listings().forEach(listing -> silent.remove(listing.node()));
-                polled = Optional.of(new Attendance(
+                polled = Optional.of(new LivingNodes(
                         poll.nodes().living(), silent, poll.nodes().hindered()));
                 claims = ClaimsMessage.in(poll.texts());
                 Sentences.silence(silent).ifPresent(this::add);

@@ -6,13 +6,13 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.report.StatusSource.Look;
-import dev.highlander.internal.hint.KeyList;
-import dev.highlander.internal.hint.Requester;
-import dev.highlander.internal.hint.StatusReader;
-import dev.highlander.internal.hint.Survey;
-import dev.highlander.internal.job.History;
-import dev.highlander.internal.job.LastOutput;
-import dev.highlander.internal.job.RunNow;
+import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.request.History;
+import dev.highlander.internal.job.request.RunNow;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.KeyList;
+import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.status.StatusReader;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -153,14 +153,14 @@ public final class Place {
 
     /** Sends an operator's request, and waits for its effect. A drain that {@code hurries} also stops the scheduled runs of agents. */
     public Receipt request(Request request, String asker, boolean hurries) {
-        Survey survey = ask(() -> Survey.of(directory()));
+        DirectorySnapshot snapshot = ask(() -> DirectorySnapshot.of(directory()));
         return talk((nodes, notes, patience) -> {
             Requester requester = new Requester(nodes, notes, asker, Node.here().name(), patience);
             Subscription hurry = hurries ? Hurry.repeat(nodes, request.name()) : () -> {};
             try (hurry) {
                 return request.action() == Request.Action.RUN_NOW
-                        ? RunNow.request(request, service, requester, survey)
-                        : requester.request(request, survey);
+                        ? RunNow.request(request, service, requester, snapshot)
+                        : requester.request(request, snapshot);
             }
         });
     }

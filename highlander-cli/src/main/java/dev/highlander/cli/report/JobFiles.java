@@ -3,7 +3,7 @@ package dev.highlander.cli.report;
 import dev.highlander.Standstill;
 import dev.highlander.cli.report.Listing.Kind;
 import dev.highlander.cli.report.StatusSource.Row;
-import dev.highlander.internal.hint.Sentences;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import java.util.ArrayList;

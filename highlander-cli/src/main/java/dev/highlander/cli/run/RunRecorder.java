@@ -6,7 +6,7 @@ import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.TimedChild.TimedOutException;
-import dev.highlander.internal.job.CommandRuns;
+import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.singleton.Endings;
 import dev.highlander.internal.singleton.SingletonRunner;
 import dev.highlander.job.RunRecord.Outcome;

@@ -7,7 +7,7 @@ import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Narrator;
-import dev.highlander.internal.job.LastOutput;
+import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Namespace;

@@ -3,7 +3,7 @@ package dev.highlander.cli.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.internal.job.LastOutput;
+import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import java.io.IOException;

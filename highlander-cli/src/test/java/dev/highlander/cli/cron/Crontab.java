@@ -3,7 +3,7 @@ package dev.highlander.cli.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.Wrapper;
-import dev.highlander.internal.job.JobRecord;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Key;

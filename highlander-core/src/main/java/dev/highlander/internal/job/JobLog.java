@@ -12,7 +12,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The log lines of jobs. A run that begins on time and succeeds is logged at the level DEBUG only. */
-final class JobLog {
+public final class JobLog {
     private static final System.Logger LOG = System.getLogger("dev.highlander.job");
 
     private JobLog() {}
@@ -103,7 +103,7 @@ final class JobLog {
     }
 
     /** Whether the store is absent although it was asked for. */
-    static boolean isUnwanted(Problem absence) {
+    public static boolean isUnwanted(Problem absence) {
         return !absence.code().equals("JOBS_NOT_STORED");
     }
 

@@ -1,7 +1,12 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.Term;
-import dev.highlander.internal.job.Takeover.Found;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.schedule.ByHand;
+import dev.highlander.internal.job.schedule.JobAction;
+import dev.highlander.internal.job.schedule.JobMachine;
+import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.supervisor.Exit;
@@ -25,7 +30,7 @@ final class JobRunner {
     private final JobsChild child;
     private final List<JobRunner> group;
     private final JobMachine machine;
-    private final TermRecord record;
+    private final JobRecordWriter record;
     private Agenda.Timer timer = () -> {};
     private Agenda.Timer limit = () -> {};
     private boolean finished;
@@ -35,11 +40,11 @@ final class JobRunner {
         this.job = job;
         this.term = term;
         this.time = time;
-        this.agenda = job.book().agenda();
+        this.agenda = job.storage().agenda();
         this.child = child;
         this.group = group;
         this.machine = new JobMachine(job.during(term));
-        this.record = new TermRecord(job, term, child::isOver);
+        this.record = new JobRecordWriter(job, term, child::isOver);
     }
 
     void begin() {

@@ -1,6 +1,7 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.Term;
+import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
@@ -51,7 +52,7 @@ final class JobsChild implements Child {
     }
 
     static Child start(List<OpenJob> jobs, Term term, Time time) {
-        JobsChild child = new JobsChild(time, jobs.get(0).book().agenda());
+        JobsChild child = new JobsChild(time, jobs.get(0).storage().agenda());
         for (OpenJob job : jobs) {
             List<JobRunner> group = job.spec()
                     .group()

@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
@@ -51,7 +52,7 @@ public final class NodeJobs {
         List<OpenJob> jobs;
         try {
             jobs = recipe.specs().stream()
-                    .map(spec -> new OpenJob(present.book, key, spec, settings))
+                    .map(spec -> new OpenJob(present.storage, key, spec, settings))
                     .toList();
         } catch (RuntimeException e) { // a calendar of the user's has failed
             if (watch == null) {
@@ -104,8 +105,8 @@ public final class NodeJobs {
     private final class Watch {
         private final Agenda agenda =
                 locks.time().agenda("highlander-jobs " + locks.node().name());
-        private final JobBook book = new JobBook(locks, agenda);
-        private final RunNowHandler requests = new RunNowHandler(book, NodeJobs.this::open);
+        private final JobStorage storage = new JobStorage(locks, agenda);
+        private final RunNowHandler requests = new RunNowHandler(storage, NodeJobs.this::open);
         private final List<Subscription> subscriptions = new ArrayList<>();
         private final Map<String, Long> remindAt = new HashMap<>();
         private boolean reached;
@@ -127,8 +128,8 @@ public final class NodeJobs {
         }
 
         void opened(List<OpenJob> jobs) {
-            if (book.isAbsent()) {
-                book.ask(jobs);
+            if (storage.isAbsent()) {
+                storage.ask(jobs);
             } else {
                 readStale();
             }
@@ -152,7 +153,7 @@ public final class NodeJobs {
         }
 
         private void readStale() {
-            if (!reached || reading || book.isAbsent()) {
+            if (!reached || reading || storage.isAbsent()) {
                 return;
             }
             List<OpenJob> stale = open().stream().filter(OpenJob::takeStale).toList();
@@ -161,14 +162,16 @@ public final class NodeJobs {
             }
             reading = true;
             List<String> ids = stale.stream().map(OpenJob::id).distinct().toList();
-            book.attempt(
+            storage.attempt(
                     false,
-                    store -> book.isStoredNow() ? Optional.of(store.read(ids)) : Optional.<Map<String, String>>empty(),
+                    store -> storage.isStoredNow()
+                            ? Optional.of(store.read(ids))
+                            : Optional.<Map<String, String>>empty(),
                     found -> {
                         reading = false;
                         found.ifPresentOrElse(
                                 texts -> stale.forEach(job -> job.showStored(texts.getOrDefault(job.id(), ""))),
-                                () -> book.ask(open()));
+                                () -> storage.ask(open()));
                     },
                     () -> {
                         reading = false;
@@ -200,15 +203,15 @@ public final class NodeJobs {
                 agenda.execute(() -> JobRecord.parse(text)
                         .ifPresent(record ->
                                 withId(record.id()).forEach(job -> job.hear(SharedRecord.of(job.id(), text), record))));
-            } else if (text.startsWith(JobBook.ASK + " ")) {
-                agenda.execute(() -> MessageCodec.read(text, this::answers).forEach(book::send));
+            } else if (text.startsWith(JobStorage.ASK + " ")) {
+                agenda.execute(() -> MessageCodec.read(text, this::answers).forEach(storage::send));
             } else if (text.startsWith("job-")) {
                 requests.hear(nodes, text);
             }
         }
 
         private @Nullable List<String> answers(String[] words) {
-            if (!words[0].equals(JobBook.ASK)) {
+            if (!words[0].equals(JobStorage.ASK)) {
                 return null;
             }
             Stamp known = new Stamp(Long.parseLong(words[2]), Long.parseLong(words[3]), words[4]);

@@ -2,6 +2,12 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Standstill;
 import dev.highlander.Term;
+import dev.highlander.internal.job.record.AgentRecords;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.record.Ticks;
+import dev.highlander.internal.job.schedule.ByHand;
+import dev.highlander.internal.job.schedule.JobTerm;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
@@ -32,7 +38,7 @@ public final class OpenJob {
     /** A move ends long before this time, even on a slow lock service. */
     private static final long MOVE_MILLIS = 20_000;
 
-    private final JobBook book;
+    private final JobStorage storage;
     private final Key key;
     private final JobSpec spec;
     private final String id;
@@ -64,8 +70,8 @@ public final class OpenJob {
             Optional<String> file,
             Supplier<Optional<Standstill>> standstill) {}
 
-    OpenJob(JobBook book, Key key, JobSpec spec, Settings settings) {
-        this.book = book;
+    OpenJob(JobStorage storage, Key key, JobSpec spec, Settings settings) {
+        this.storage = storage;
         this.key = key;
         this.spec = spec;
         this.id = JobRecord.idOf(key, spec.name());
@@ -120,7 +126,7 @@ public final class OpenJob {
     public boolean isIdle() {
         JobRecord record = shown;
         return runner != null
-                && (book.isAbsent() || book.problem().isEmpty())
+                && (storage.isAbsent() || storage.problem().isEmpty())
                 && record.open().isEmpty()
                 && record.retryAt() == JobRecord.NEVER
                 && record.due() - now() > MOVE_MILLIS;
@@ -138,17 +144,17 @@ public final class OpenJob {
         return settings.file.map(AgentRecords::mark).orElse("");
     }
 
-    JobBook book() {
-        return book;
+    JobStorage storage() {
+        return storage;
     }
 
     private long now() {
-        return book.locks().time().instant().toEpochMilli();
+        return storage.locks().time().instant().toEpochMilli();
     }
 
     /** The grace plus the longest takeover. A grace without a limit adds nothing, or no tick would ever be too late. */
     private long lateMillis() {
-        long takeover = book.locks().guarantee().bounds().takeover().values().stream()
+        long takeover = storage.locks().guarantee().bounds().takeover().values().stream()
                 .mapToLong(Duration::toMillis)
                 .max()
                 .orElse(0);
@@ -157,7 +163,7 @@ public final class OpenJob {
     }
 
     JobTerm during(Term term) {
-        Locks locks = book.locks();
+        Locks locks = storage.locks();
         return new JobTerm(
                 key,
                 spec,
@@ -185,8 +191,8 @@ public final class OpenJob {
                 .status(
                         now(),
                         slack,
-                        book.isStored(),
-                        book.problem().or(() -> isDamaged ? Optional.of(JobLog.damaged(label())) : Optional.empty()),
+                        storage.isStored(),
+                        storage.problem().or(() -> isDamaged ? Optional.of(JobLog.damaged(label())) : Optional.empty()),
                         counts);
     }
 
@@ -196,7 +202,7 @@ public final class OpenJob {
                 () -> Optional.ofNullable(runner)
                         .map(here -> here.runNow(asker))
                         .orElse(ByHand.NOT_HERE),
-                book.agenda()::execute);
+                storage.agenda()::execute);
     }
 
     /** Makes a standby read the stored record again soon. */
@@ -235,7 +241,7 @@ public final class OpenJob {
     }
 
     void warnIfCatchUpIsNotStored() {
-        if (!isWarned && book.isAbsent() && !spec.catchUp().isZero()) {
+        if (!isWarned && storage.isAbsent() && !spec.catchUp().isZero()) {
             isWarned = true;
             JobLog.warn(
                     label(),
@@ -288,7 +294,7 @@ public final class OpenJob {
         JobRunner here = runner;
         if (here != null) {
             here.heard();
-        } else if (!book.isStored()) {
+        } else if (!storage.isStored()) {
             show(record);
         }
     }

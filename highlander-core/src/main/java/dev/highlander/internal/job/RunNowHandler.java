@@ -9,8 +9,9 @@ import dev.highlander.internal.job.RunNowMessage.Proof;
 import dev.highlander.internal.job.RunNowMessage.Start;
 import dev.highlander.internal.job.RunNowMessage.Ticket;
 import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.MessageCodec;
-import dev.highlander.internal.shared.RecordStore;
+import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
@@ -28,19 +29,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@link RunNow}, checks the asker's right, and runs the job.
+ * Answers {@code RunNow}, checks the asker's right, and runs the job.
  *
  * <p>A request starts at most one run. It carries a ticket of one handler, so a later holder ignores it. That handler remembers the
  * request for longer than the ticket is valid, and answers a repeated text as it did the first.
  */
-final class RunNowHandler {
-    static final long TICKET_NANOS = 30_000_000_000L;
+public final class RunNowHandler {
+    public static final long TICKET_NANOS = 30_000_000_000L;
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.requests");
     private static final int MOST_REMEMBERED = 1000;
 
     private final String id = UUID.randomUUID().toString();
-    private final JobBook book;
+    private final JobStorage storage;
     private final Supplier<List<OpenJob>> jobs;
     /** The requests that wait for this node's own login, by their secrets. */
     private final Map<String, Call> awaitingEcho = new ConcurrentHashMap<>();
@@ -48,8 +49,8 @@ final class RunNowHandler {
     private final Map<String, Call> calls = new HashMap<>();
 
     /** {@code jobs} returns the open jobs, without waiting for a lock. */
-    RunNowHandler(JobBook book, Supplier<List<OpenJob>> jobs) {
-        this.book = book;
+    RunNowHandler(JobStorage storage, Supplier<List<OpenJob>> jobs) {
+        this.storage = storage;
         this.jobs = jobs;
     }
 
@@ -57,14 +58,14 @@ final class RunNowHandler {
     void hear(Messages nodes, String text) {
         for (RunNowMessage message : RunNowMessage.parse(text)) {
             if (message instanceof Find find) {
-                book.send(MessageCodec.texts(jobs.get().stream()
+                storage.send(MessageCodec.texts(jobs.get().stream()
                         .filter(job -> find.key().map(key -> isCalled(job, key)).orElse(true))
                         .map(job -> RunNowMessage.write(offer(find.call(), job)))
                         .toList()));
             } else if (message instanceof Start start
                     && start.ticket().handler().equals(id)) {
                 Call call = new Call(start, nodes.sender());
-                book.agenda().execute(() -> take(call));
+                storage.agenda().execute(() -> take(call));
             } else if (message instanceof Echo echo) {
                 Call call = awaitingEcho.remove(echo.secret());
                 if (call != null) {
@@ -76,13 +77,17 @@ final class RunNowHandler {
         }
     }
 
+    public static boolean isSame(Key one, Key other) {
+        return one.normal().equals(other.normal());
+    }
+
     private static boolean isCalled(OpenJob job, Key key) {
-        return RunNow.isSame(job.key(), key) || RunNow.isSame(Key.of(job.spec().name()), key);
+        return isSame(job.key(), key) || isSame(Key.of(job.spec().name()), key);
     }
 
     private Offer offer(String call, OpenJob job) {
-        Kept kept = book.isStored() ? Kept.STORED : job.told().isPresent() ? Kept.TOLD : Kept.NOT_YET;
-        String node = book.locks().node().name();
+        Kept kept = storage.isStored() ? Kept.STORED : job.told().isPresent() ? Kept.TOLD : Kept.NOT_YET;
+        String node = storage.locks().node().name();
         return new Offer(
                 call, new Ticket(id, now()), node, job.key(), job.spec().name(), job.isHere(), kept);
     }
@@ -93,11 +98,11 @@ final class RunNowHandler {
     }
 
     private long now() {
-        return book.locks().time().nanos();
+        return storage.locks().time().nanos();
     }
 
     private <T> void onAgenda(CompletionStage<T> stage, Consumer<T> then) {
-        stage.thenAcceptAsync(then, book.agenda()::execute);
+        stage.thenAcceptAsync(then, storage.agenda()::execute);
     }
 
     private void take(Call call) {
@@ -106,7 +111,7 @@ final class RunNowHandler {
             earlier.sendAnswer();
         } else if (calls.size() < MOST_REMEMBERED) {
             calls.put(call.start.call(), call);
-            book.agenda().at(Time.plus(now(), 2 * TICKET_NANOS), () -> {
+            storage.agenda().at(Time.plus(now(), 2 * TICKET_NANOS), () -> {
                 calls.remove(call.start.call());
                 awaitingEcho.remove(call.secret);
             });
@@ -131,19 +136,19 @@ final class RunNowHandler {
                 if (start.proof() != Proof.RECORD && job.spec().isStartedByAnybody() && !job.obeysOnlyStored()) {
                     run();
                 } else {
-                    book.attempt(
+                    storage.attempt(
                             false,
                             this::consume,
                             refusal -> refusal.ifPresentOrElse(why -> withoutRecord(job, why), this::run),
-                            () -> decide(
-                                    answer(Verdict.STORE_FAILED, book.problem().orElse(""))));
+                            () -> decide(answer(
+                                    Verdict.STORE_FAILED, storage.problem().orElse(""))));
                 }
             });
         }
 
         /** Removes the stored request. Returns why that was not possible. */
         private Optional<Answer> consume(JobRecords store) {
-            if (!book.isStoredNow()) {
+            if (!storage.isStoredNow()) {
                 return Optional.of(answer(Verdict.NOT_FOR_ANYBODY, ""));
             }
             if (start.proof() != Proof.RECORD) {
@@ -154,7 +159,7 @@ final class RunNowHandler {
                         ? Optional.empty()
                         : Optional.of(answer(Verdict.RECORD_NOT_FOUND, ""));
             } catch (RuntimeException e) { // the records of the jobs may still work, so this is not their problem
-                return Optional.of(answer(Verdict.STORE_FAILED, RecordStore.describe(e)));
+                return Optional.of(answer(Verdict.STORE_FAILED, StoredRequests.describe(e)));
             }
         }
 
@@ -164,7 +169,7 @@ final class RunNowHandler {
                 decide(answer(Verdict.ONLY_STORED, ""));
             } else if (hasNoStore && start.proof() == Proof.JOB) {
                 awaitingEcho.put(secret, this);
-                book.send(List.of(RunNowMessage.write(new Echo(secret))));
+                storage.send(List.of(RunNowMessage.write(new Echo(secret))));
             } else {
                 decide(refusal);
             }
@@ -215,7 +220,7 @@ final class RunNowHandler {
 
         void sendAnswer() {
             if (answer != null) {
-                book.send(List.of(RunNowMessage.write(answer)));
+                storage.send(List.of(RunNowMessage.write(answer)));
             }
         }
     }

@@ -1,5 +1,7 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.Key;
@@ -45,7 +47,7 @@ public sealed interface RunNowMessage {
         }
 
         /** Returns the answers to {@code call} in {@code texts}, the oldest first. */
-        static List<Offer> in(List<String> texts, String call) {
+        public static List<Offer> in(List<String> texts, String call) {
             return texts.stream()
                     .flatMap(text -> parse(text).stream())
                     .flatMap(each -> each instanceof Offer offer ? Stream.of(offer) : Stream.empty())
@@ -71,7 +73,7 @@ public sealed interface RunNowMessage {
         }
 
         /** The id under which this request is stored. A job has one, so requests never pile up. */
-        String recordId() {
+        public String recordId() {
             return SharedRecord.nameOf("job-start " + JobRecord.idOf(key, job));
         }
     }
@@ -93,7 +95,7 @@ public sealed interface RunNowMessage {
         NOT_FOR_ANYBODY,
         OTHER_LOGIN;
 
-        static Verdict of(ByHand answer) {
+        public static Verdict of(ByHand answer) {
             return switch (answer) {
                 case BEGINS -> BEGINS;
                 case WAITS -> WAITS;
@@ -102,7 +104,7 @@ public sealed interface RunNowMessage {
             };
         }
 
-        boolean isAccepted() {
+        public boolean isAccepted() {
             return this == BEGINS || this == WAITS || this == ALREADY_WAITS;
         }
     }

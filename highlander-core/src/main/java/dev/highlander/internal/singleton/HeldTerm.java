@@ -1,7 +1,7 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
-import dev.highlander.internal.hint.LocationMessage;
+import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;

@@ -3,14 +3,14 @@ package dev.highlander.internal.singleton;
 import dev.highlander.Highlander;
 import dev.highlander.NotHeldException;
 import dev.highlander.State;
-import dev.highlander.internal.hint.LocalSingleton;
-import dev.highlander.internal.hint.LocationRunner;
-import dev.highlander.internal.hint.MoveHandler;
-import dev.highlander.internal.hint.PlacementRunner;
-import dev.highlander.internal.hint.StandstillRunner;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.NodeJobs;
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.location.LocationRunner;
+import dev.highlander.internal.placement.PlacementRunner;
+import dev.highlander.internal.request.LocalSingleton;
+import dev.highlander.internal.request.MoveHandler;
+import dev.highlander.internal.request.StandstillRunner;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -44,7 +44,7 @@ public final class NodeRuntime {
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
     private final Function<String, RuntimeException> notHeld;
-    private final Supplier<List<LocalSingleton>> singletons = this::local;
+    private final Supplier<List<LocalSingleton>> singletons = () -> List.copyOf(local());
     private final LocationRunner locations;
     private final MoveHandler moves;
     private final StandstillRunner standstills;
@@ -73,7 +73,7 @@ public final class NodeRuntime {
         this.time = locks.time();
         this.log = log;
         this.notHeld = notHeld;
-        this.locations = new LocationRunner(locks, singletons);
+        this.locations = new LocationRunner(locks, () -> List.copyOf(local()));
         this.moves = new MoveHandler(locks, singletons);
         this.standstills = new StandstillRunner(locks, singletons);
     }
@@ -123,7 +123,7 @@ public final class NodeRuntime {
                     decisions,
                     executor,
                     time.agenda("highlander-events " + node),
-                    new PlacementRunner(locks, singletons, decisions));
+                    new PlacementRunner(locks, () -> List.copyOf(local()), decisions));
             threads = shared;
             leap = time.leap();
             steps = time.steps();
@@ -159,7 +159,7 @@ public final class NodeRuntime {
         }
     }
 
-    private synchronized List<LocalSingleton> local() {
+    private synchronized List<SingletonRunner> local() {
         return List.copyOf(open);
     }
 

@@ -2,7 +2,7 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
 import dev.highlander.TermStart;
-import dev.highlander.internal.hint.Mobility;
+import dev.highlander.internal.placement.Mobility;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
 

@@ -6,15 +6,17 @@ import dev.highlander.SingletonListener;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Term;
-import dev.highlander.internal.hint.LocalSingleton;
-import dev.highlander.internal.hint.Mobility;
-import dev.highlander.internal.hint.MoveMessage;
-import dev.highlander.internal.hint.Placement;
-import dev.highlander.internal.hint.PlacementMachine;
-import dev.highlander.internal.hint.PlacementRunner;
-import dev.highlander.internal.hint.ReportedLocation;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.location.Locatable;
+import dev.highlander.internal.location.ReportedLocation;
+import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.placement.Placeable;
+import dev.highlander.internal.placement.Placement;
+import dev.highlander.internal.placement.PlacementMachine;
+import dev.highlander.internal.placement.PlacementRunner;
+import dev.highlander.internal.request.LocalSingleton;
+import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
@@ -55,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The supervisor of a wrapped child sees this runner as a {@link Child}.
  */
-public final class SingletonRunner implements Child, LocalSingleton {
+public final class SingletonRunner implements Child, LocalSingleton, Locatable, Placeable {
     /**
      * The runners that have a child, for {@link #termOf}. Runners on a test's clock are left out, because that clock
      * runs their threads.

@@ -1,7 +1,7 @@
 package dev.highlander.page.internal;
 
 import dev.highlander.Standstill;
-import dev.highlander.internal.hint.Sentences;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.singleton.Endings;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;

@@ -1,9 +1,9 @@
 package dev.highlander.page.internal;
 
-import dev.highlander.internal.hint.ClaimsMessage;
-import dev.highlander.internal.hint.MoveMessage.Share;
-import dev.highlander.internal.hint.Sentences;
-import dev.highlander.internal.job.CommandRuns;
+import dev.highlander.internal.job.record.CommandRuns;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;

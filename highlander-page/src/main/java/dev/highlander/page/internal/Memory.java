@@ -1,8 +1,8 @@
 package dev.highlander.page.internal;
 
 import dev.highlander.Standstill;
-import dev.highlander.internal.hint.Attendance;
-import dev.highlander.internal.hint.Survey;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Holder;
@@ -236,10 +236,10 @@ final class Memory {
 
     private List<NodeView> nodes(Facts facts, Map<Key, List<Entry>> entries, Instant now) {
         Map<String, Presence> present = new HashMap<>();
-        Attendance attendance = facts.reading.nodes();
-        attendance.living().forEach(node -> present.put(node, Presence.UP));
-        attendance.silent().forEach(node -> present.put(node, Presence.SILENT));
-        attendance.hindered().keySet().forEach(node -> present.put(node, Presence.REFUSED));
+        LivingNodes livingNodes = facts.reading.nodes();
+        livingNodes.living().forEach(node -> present.put(node, Presence.UP));
+        livingNodes.silent().forEach(node -> present.put(node, Presence.SILENT));
+        livingNodes.hindered().keySet().forEach(node -> present.put(node, Presence.REFUSED));
         for (Entry entry : entries.values().stream().flatMap(List::stream).toList()) {
             entry.waiting().orElse(List.of()).forEach(node -> present.putIfAbsent(node, Presence.UP));
             entry.holder().ifPresent(holder -> {
@@ -266,7 +266,7 @@ final class Memory {
 
     /** A drain may name the machine of a node. */
     private static boolean applies(Standstill drain, String node) {
-        return drain.name().equals(node) || drain.name().equals(Survey.machineOf(node));
+        return drain.name().equals(node) || drain.name().equals(DirectorySnapshot.machineOf(node));
     }
 
     private static List<NodeView> with(Optional<Own> own, List<NodeView> nodes) {

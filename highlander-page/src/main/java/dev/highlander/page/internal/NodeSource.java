@@ -5,13 +5,13 @@ import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.Status;
-import dev.highlander.internal.hint.ClaimsMessage;
-import dev.highlander.internal.hint.Requester;
-import dev.highlander.internal.hint.StatusReader;
-import dev.highlander.internal.hint.Survey;
-import dev.highlander.internal.job.History;
-import dev.highlander.internal.job.LastOutput;
+import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.request.History;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.status.StatusReader;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -42,7 +42,7 @@ public record NodeSource(Highlander highlander) implements Source {
         boolean stored = jobs.stream().anyMatch(JobStatus::stored);
 
         try {
-            History history = History.read(highlander.locks(), jobs, Optional.of(reader.survey()))
+            History history = History.read(highlander.locks(), jobs, Optional.of(reader.snapshot()))
                     .only(Optional.empty(), Optional.empty());
             jobs = history.jobs();
             stored = history.stored();
@@ -53,21 +53,21 @@ public record NodeSource(Highlander highlander) implements Source {
         }
         Map<Key, Declared> declared = new HashMap<>();
         highlander.singletons().forEach(own -> declared.put(own.key(), Declared.PLAIN));
-        List<ClaimsMessage> claims = claims(reader.survey(), gaps);
+        List<ClaimsMessage> claims = claims(reader.snapshot(), gaps);
         return new Reading(
                 new Status(status.keys(), status.standstills(), gaps),
                 jobs,
                 stored,
                 declared,
-                reader.attendance(),
+                reader.livingNodes(),
                 claims,
                 List.of());
     }
 
-    private List<ClaimsMessage> claims(Survey survey, List<String> gaps) throws InterruptedException {
+    private List<ClaimsMessage> claims(DirectorySnapshot snapshot, List<String> gaps) throws InterruptedException {
         try {
             return ClaimsMessage.in(Requester.of(highlander.locks(), "")
-                    .poll(List.of(ClaimsMessage.QUESTION), survey, Optional.empty())
+                    .poll(List.of(ClaimsMessage.QUESTION), snapshot, Optional.empty())
                     .texts());
         } catch (LocksUnavailableException | UnsupportedOperationException e) {
             gaps.add("The nodes can't be asked for their failures. " + e.getMessage());

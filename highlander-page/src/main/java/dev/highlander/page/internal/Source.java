@@ -3,9 +3,9 @@ package dev.highlander.page.internal;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Status;
-import dev.highlander.internal.hint.Attendance;
-import dev.highlander.internal.hint.ClaimsMessage;
-import dev.highlander.internal.job.LastOutput;
+import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -44,7 +44,7 @@ public interface Source {
             List<JobStatus> jobs,
             boolean storesRuns,
             Map<Key, Declared> declared,
-            Attendance nodes,
+            LivingNodes nodes,
             List<ClaimsMessage> claims,
             List<String> refusing) {}
 

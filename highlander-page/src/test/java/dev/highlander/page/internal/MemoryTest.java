@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Standstill;
 import dev.highlander.Status;
-import dev.highlander.internal.hint.Attendance;
-import dev.highlander.internal.hint.ClaimsMessage;
-import dev.highlander.internal.hint.ClaimsMessage.Claim;
-import dev.highlander.internal.hint.MoveMessage.Share;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.ClaimsMessage.Claim;
+import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -119,7 +119,7 @@ class MemoryTest {
                 jobs,
                 true,
                 declared,
-                new Attendance(List.of(), silent, Map.of()),
+                new LivingNodes(List.of(), silent, Map.of()),
                 claims,
                 List.of());
         BiPredicate<Key, Key> isListedAs = (key, listed) -> key.equals(RELAY) && listed.equals(Key.number(77));

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Status;
-import dev.highlander.internal.hint.Attendance;
-import dev.highlander.internal.job.LastOutput;
+import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -65,7 +65,7 @@ class PageTest {
                     List.of(),
                     false,
                     Map.of(),
-                    new Attendance(List.of("a"), List.of(), Map.of()),
+                    new LivingNodes(List.of("a"), List.of(), Map.of()),
                     List.of(),
                     List.of());
         }

@@ -2,8 +2,8 @@ package dev.highlander.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.internal.job.JobRecord;
-import dev.highlander.internal.job.JobRecord.Ending;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.jdbc.JdbcLocks;

@@ -12,7 +12,7 @@ import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.drills.judge.Marker;
 import dev.highlander.drills.judge.Marker.What;
 import dev.highlander.embedded.LocalServer;
-import dev.highlander.internal.job.JobRecord;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;

@@ -71,12 +71,12 @@ public final class ClusterLocks implements Locks {
         this.directory = directory;
         ClusterSettings settings = bounds.settings();
         Who who = new Who(node.name(), node.run(), settings.lease().length().toMillis(), settings.quorum());
-        Lineage lineage = new Lineage(settings.hasQuorum(), ownsChannel);
+        PreviousTokens previousTokens = new PreviousTokens(settings.hasQuorum(), ownsChannel);
         this.session = new ClusterSession(
                 settings,
                 namespace,
                 time,
-                new ClusterProtocol(settings, who, resolver, time.nanos(), named, lineage),
+                new ClusterProtocol(settings, who, resolver, time.nanos(), named, previousTokens),
                 links,
                 node.name(),
                 where,

@@ -38,7 +38,7 @@ final class ClusterProtocol {
     private final Member member;
     private final Mailbox mailbox = new Mailbox();
     /** Null in tests that play a member of an earlier version. */
-    private final @Nullable Lineage lineage;
+    private final @Nullable PreviousTokens previousTokens;
 
     private final ArrayDeque<Heard> early = new ArrayDeque<>();
     private final List<Event> forMember = new ArrayList<>();
@@ -58,8 +58,8 @@ final class ClusterProtocol {
             ConflictResolver resolver,
             long startedAt,
             boolean usesNames,
-            @Nullable Lineage lineage) {
-        this(settings, who, resolver, startedAt, usesNames, lineage, new MemberRules(), new RegistryRules());
+            @Nullable PreviousTokens previousTokens) {
+        this(settings, who, resolver, startedAt, usesNames, previousTokens, new MemberRules(), new RegistryRules());
     }
 
     ClusterProtocol(
@@ -68,11 +68,11 @@ final class ClusterProtocol {
             ConflictResolver resolver,
             long startedAt,
             boolean usesNames,
-            @Nullable Lineage lineage,
+            @Nullable PreviousTokens previousTokens,
             MemberRules rules,
             RegistryRules registryRules) {
         this.settings = settings;
-        this.lineage = lineage;
+        this.previousTokens = previousTokens;
         this.rules = rules;
         this.registryRules = registryRules;
         this.who = who;
@@ -102,8 +102,8 @@ final class ClusterProtocol {
             }
         }
         if (member.isFinished()) {
-            if (lineage != null && registry != null && self != null) {
-                actions.addAll(lineage.farewell(self, registry));
+            if (previousTokens != null && registry != null && self != null) {
+                actions.addAll(previousTokens.farewell(self, registry));
             }
             actions.addAll(member.farewell());
             finished = true;
@@ -133,13 +133,13 @@ final class ClusterProtocol {
         forMember.clear();
         forRegistry.clear();
         actions.addAll(mailbox.take());
-        return lineage == null ? actions : lineage.amend(actions);
+        return previousTokens == null ? actions : previousTokens.amend(actions);
     }
 
     private void route(Event event, Moment now) {
         if (event instanceof Heard heard) {
             if (!mailbox.hear(heard.from(), heard.message(), view, now.at())
-                    && !(lineage != null && lineage.hear(heard.from(), heard.message()))) {
+                    && !(previousTokens != null && previousTokens.hear(heard.from(), heard.message()))) {
                 route(heard);
             }
         } else if (event instanceof Event.Say say) {
@@ -158,8 +158,8 @@ final class ClusterProtocol {
             loneStart.wrongSecretHeard(now.at());
             postponeGrants();
         } else {
-            if (lineage != null && event instanceof Event.Released released) {
-                lineage.released(released.hold(), released.isUnused());
+            if (previousTokens != null && event instanceof Event.Released released) {
+                previousTokens.released(released.hold(), released.isUnused());
             }
             forMember.add(event);
             forRegistry.add(event);
@@ -175,10 +175,10 @@ final class ClusterProtocol {
         view = next;
         loneStart.installed(next);
         mailbox.install(next);
-        if (lineage != null) {
-            lineage.install(next, registry);
+        if (previousTokens != null) {
+            previousTokens.install(next, registry);
             // On a user's channel, a newcomer may have no locks yet, and its application would receive the greeting.
-            if (lineage.ownsChannel()) {
+            if (previousTokens.ownsChannel()) {
                 mailbox.meet(installed.self(), next, now.at());
             }
         }
@@ -202,8 +202,8 @@ final class ClusterProtocol {
 
     /** Resets the state, because this node has another address in any later view. */
     private void leave() {
-        if (lineage != null) {
-            lineage.leave();
+        if (previousTokens != null) {
+            previousTokens.leave();
         }
         view = null;
         registry = null;

@@ -66,7 +66,7 @@ final class ClusterSession {
     private final ConditionTracker problems = new ConditionTracker();
     private final Map<Long, CompletableFuture<Optional<Holder>>> questions = new HashMap<>();
     private final List<Event> events = new ArrayList<>();
-    private final Visitors visitors = new Visitors();
+    private final VisitorInboxes visitors = new VisitorInboxes();
     private @Nullable Link link;
     private Agenda.@Nullable Timer timer;
     /** Whether this node has left or failed to join. It is false during the first attempt to join. */

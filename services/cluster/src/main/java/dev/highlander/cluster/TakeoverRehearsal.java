@@ -131,7 +131,7 @@ final class TakeoverRehearsal {
     ClusterProtocol member(String name) {
         Who who = new Who(name, new UUID(0, 0), SETTINGS.lease().length().toMillis(), SETTINGS.quorum());
         return new ClusterProtocol(
-                SETTINGS, who, ConflictResolver.oldestTerm(), time.nanos(), false, new Lineage(false, true));
+                SETTINGS, who, ConflictResolver.oldestTerm(), time.nanos(), false, new PreviousTokens(false, true));
     }
 
     Moment now() {

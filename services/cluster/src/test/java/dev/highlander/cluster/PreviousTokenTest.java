@@ -156,11 +156,11 @@ class PreviousTokenTest {
 
     private void start(int quorum, Peer peer) {
         ClusterSettings settings = new ClusterSettings(Cast.TWO_OF_THREE.lease(), quorum, 0);
-        Lineage lineage = earlierVersion.contains(peer) ? null : new Lineage(quorum > 0, true);
+        PreviousTokens previousTokens = earlierVersion.contains(peer) ? null : new PreviousTokens(quorum > 0, true);
         nodes.put(
                 peer,
                 Rules.REAL.protocol(
-                        settings, Cast.who(peer, settings), Cast.at(now).at(), lineage));
+                        settings, Cast.who(peer, settings), Cast.at(now).at(), previousTokens));
         inbox.put(peer, new ArrayList<>());
     }
 

@@ -11,8 +11,9 @@ record Rules(MemberRules member, RegistryRules registry) {
         return protocol(settings, who, startedAt, null);
     }
 
-    ClusterProtocol protocol(ClusterSettings settings, Who who, long startedAt, @Nullable Lineage lineage) {
+    ClusterProtocol protocol(
+            ClusterSettings settings, Who who, long startedAt, @Nullable PreviousTokens previousTokens) {
         return new ClusterProtocol(
-                settings, who, ConflictResolver.oldestTerm(), startedAt, false, lineage, member, registry);
+                settings, who, ConflictResolver.oldestTerm(), startedAt, false, previousTokens, member, registry);
     }
 }

@@ -26,7 +26,7 @@ class SimMutantsTest {
 
     @Test
     void a_previous_token_that_outlasts_a_missed_view_is_found() {
-        SimOptions options = SimOptions.withQuorum().withLineages(random -> new Lineage(true, true) {
+        SimOptions options = SimOptions.withQuorum().withPreviousTokens(random -> new PreviousTokens(true, true) {
             @Override
             boolean follows(ViewId earlier, ViewId later) {
                 return true;
@@ -38,7 +38,7 @@ class SimMutantsTest {
 
     @Test
     void a_started_term_that_counts_as_a_dropped_grant_is_found() {
-        SimOptions options = SimOptions.withQuorum().withLineages(random -> new Lineage(true, true) {
+        SimOptions options = SimOptions.withQuorum().withPreviousTokens(random -> new PreviousTokens(true, true) {
             @Override
             boolean wasDropped(long token, long highestThatItStarted) {
                 return true;

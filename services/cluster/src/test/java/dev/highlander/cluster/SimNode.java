@@ -43,7 +43,8 @@ final class SimNode {
         this.bornAt = world.now;
         this.protocol = world.options
                 .rules()
-                .protocol(settings, who(), nanos(), world.options.lineages().apply(world.random));
+                .protocol(
+                        settings, who(), nanos(), world.options.previousTokens().apply(world.random));
     }
 
     Who who() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param onlyAfterTheFact whether two copies at once are accepted if none is left when their sides have met
  * @param drift the most by which a node's clock is slow or fast
  * @param crashLoop whether one node crashes again and again, and all others stay
- * @param lineages gives each node its way to find previous tokens; null for a member of an earlier version
+ * @param previousTokens gives each node its way to find previous tokens; null for a member of an earlier version
  */
 record SimOptions(
         boolean quorum,
@@ -25,7 +25,7 @@ record SimOptions(
         boolean onlyAfterTheFact,
         double drift,
         boolean crashLoop,
-        Function<Random, @Nullable Lineage> lineages) {
+        Function<Random, @Nullable PreviousTokens> previousTokens) {
     private static SimOptions of(boolean quorum, boolean stormy, boolean crashLoop) {
         return new SimOptions(quorum, stormy, Rules.REAL, false, false, 0.09, crashLoop, random -> null);
     }
@@ -47,23 +47,23 @@ record SimOptions(
     }
 
     SimOptions with(Rules others) {
-        return new SimOptions(quorum, stormy, others, tooMany, onlyAfterTheFact, drift, crashLoop, lineages);
+        return new SimOptions(quorum, stormy, others, tooMany, onlyAfterTheFact, drift, crashLoop, previousTokens);
     }
 
-    SimOptions withLineages(Function<Random, @Nullable Lineage> others) {
+    SimOptions withPreviousTokens(Function<Random, @Nullable PreviousTokens> others) {
         return new SimOptions(quorum, stormy, rules, tooMany, onlyAfterTheFact, drift, crashLoop, others);
     }
 
     SimOptions beyondTheQuorum() {
-        return new SimOptions(quorum, stormy, rules, true, onlyAfterTheFact, drift, crashLoop, lineages);
+        return new SimOptions(quorum, stormy, rules, true, onlyAfterTheFact, drift, crashLoop, previousTokens);
     }
 
     SimOptions drift(double more) {
-        return new SimOptions(quorum, stormy, rules, tooMany, onlyAfterTheFact, more, crashLoop, lineages);
+        return new SimOptions(quorum, stormy, rules, tooMany, onlyAfterTheFact, more, crashLoop, previousTokens);
     }
 
     /** Shows what happens to two holders that a quorum should have excluded. */
     SimOptions afterTheFact() {
-        return new SimOptions(quorum, stormy, rules, true, true, drift, crashLoop, lineages);
+        return new SimOptions(quorum, stormy, rules, true, true, drift, crashLoop, previousTokens);
     }
 }

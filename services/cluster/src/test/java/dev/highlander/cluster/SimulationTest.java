@@ -47,7 +47,7 @@ class SimulationTest {
 
     @Test
     void with_a_quorum_never_two_run_whatever_goes_wrong_and_one_runs_soon_after() {
-        run(SimOptions.withQuorum().withLineages(random -> new Lineage(true, true)));
+        run(SimOptions.withQuorum().withPreviousTokens(random -> new PreviousTokens(true, true)));
 
         assertThat(predecessors).as("terms know the one before").isGreaterThan(starts / 5);
         assertThat(starts).as("children move about").isGreaterThan((int) (2 * SEEDS));
@@ -91,7 +91,7 @@ class SimulationTest {
 
     @Test
     void without_a_quorum_never_two_run_while_nodes_come_and_go_and_crash() {
-        run(SimOptions.calm().withLineages(random -> new Lineage(false, true)));
+        run(SimOptions.calm().withPreviousTokens(random -> new PreviousTokens(false, true)));
 
         assertThat(predecessors).as("terms know the one before").isGreaterThan(starts / 3);
         assertThat(starts).isGreaterThan((int) (2 * SEEDS));
@@ -101,7 +101,8 @@ class SimulationTest {
     @Tag("thorough")
     @Test
     void a_previous_token_never_skips_the_term_of_a_member_of_an_earlier_version() {
-        run(SimOptions.withQuorum().withLineages(random -> random.nextInt(3) == 0 ? null : new Lineage(true, true)));
+        run(SimOptions.withQuorum()
+                .withPreviousTokens(random -> random.nextInt(3) == 0 ? null : new PreviousTokens(true, true)));
 
         assertThat(predecessors).isGreaterThan(starts / 10);
     }
@@ -123,8 +124,8 @@ class SimulationTest {
         assumeTrue(seed != null, "with -Dsim.seed=N");
         SimOptions options = switch (System.getProperty("sim.mode", "quorum")) {
             case "split" -> SimOptions.withoutQuorum();
-            case "calm" -> SimOptions.calm().withLineages(random -> new Lineage(false, true));
-            default -> SimOptions.withQuorum().withLineages(random -> new Lineage(true, true));
+            case "calm" -> SimOptions.calm().withPreviousTokens(random -> new PreviousTokens(false, true));
+            default -> SimOptions.withQuorum().withPreviousTokens(random -> new PreviousTokens(true, true));
         };
         Simulation.Outcome outcome = Simulation.trace(seed, options);
         System.out.println(String.join("\n", outcome.timeline()));

@@ -18,7 +18,7 @@ import java.util.Optional;
  * connect again at the next call.
  */
 public interface Store extends AutoCloseable {
-    /** The shelf of runs and keys, for all namespaces. A store that may have lost writes must forget all of this shelf. */
+    /** The shelf of lives and keys, for all namespaces. A store that may have lost writes must forget all of this shelf. */
     String LOCKS = "locks";
 
     /** Creates a record. Empty if the name is taken. */
@@ -39,7 +39,7 @@ public interface Store extends AutoCloseable {
      * arrive within the limit. This method may return at any time, and is then called again.
      *
      * <p>After each call of {@code viewer}, the view must be one that the store really had at some moment. It may skip versions, but no
-     * key in it may be older than a run in it.
+     * key in it may be older than a life in it.
      */
     void follow(Viewer viewer) throws InterruptedException;
 

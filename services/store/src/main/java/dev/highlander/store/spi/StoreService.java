@@ -12,7 +12,7 @@ import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.Visitors;
 import dev.highlander.store.internal.protocol.Identity;
-import dev.highlander.store.internal.protocol.RecordRules;
+import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.internal.session.Shelf;
 import dev.highlander.store.internal.session.Site;
 import dev.highlander.store.internal.session.StoreDirectory;
@@ -72,7 +72,7 @@ public abstract class StoreService implements LockService {
     /** Override this if a set-up can't keep all duties of a {@link Store}. */
     @Override
     public Guarantee guarantee(Lease lease) {
-        return new RecordRules(lease).guarantee();
+        return new StoreRules(lease).guarantee();
     }
 
     @Override
@@ -109,7 +109,7 @@ public abstract class StoreService implements LockService {
         return visiting(store -> work.apply(Shelf.jobs(() -> store, namespace, time())));
     }
 
-    /** A visitor's run only carries its texts. Its lease makes nobody wait. */
+    /** A visitor's life only carries its texts. Its lease makes nobody wait. */
     @Override
     public final <T> T visit(Visit<T> visit) throws InterruptedException {
         try (Locks locks = Visitors.reached(open(Node.here(), defaultLease(), true))) {

@@ -14,11 +14,11 @@ public sealed interface Action {
     /** Closes the connection, because no reply came within {@code limit} nanoseconds. */
     record Disconnect(long limit) implements Action {}
 
-    /** The child may start while the trust of {@code run} lasts. {@code previous} is the token of the term before, if certain. */
-    record Grant(long claim, long hold, String run, long token, OptionalLong previous) implements Action {}
+    /** The child may start while the trust of {@code life} lasts. {@code previous} is the token of the term before, if certain. */
+    record Grant(long claim, long hold, String life, long token, OptionalLong previous) implements Action {}
 
-    /** All holds of {@code run} are trusted for a lease that begins at {@code from}. */
-    record Trust(String run, Moment from) implements Action {}
+    /** All holds of {@code life} are trusted for a lease that begins at {@code from}. */
+    record Trust(String life, Moment from) implements Action {}
 
     record Lose(long hold, Loss why) implements Action {}
 
@@ -29,7 +29,7 @@ public sealed interface Action {
      */
     record Wait(long until, Server server, boolean rowsAreLost) implements Action {}
 
-    /** The first heartbeat of a run reached another server than the {@link Request.Look} before it. */
+    /** The first heartbeat of a life reached another server than the {@link Request.Look} before it. */
     record Stray() implements Action {}
 
     /** Replaces the announced processes whose deaths this node wants to hear of. */
@@ -38,7 +38,7 @@ public sealed interface Action {
     /** Tells the nodes that watch this one to read their keys now. */
     record Nudge() implements Action {}
 
-    /** This node has waited out a silent run that held one of its keys. A certificate of death might have saved that time. */
+    /** This node has waited out a silent life that held one of its keys. A certificate of death might have saved that time. */
     record WaitedOut() implements Action {}
 
     /** Answers a question of this node. The reply is {@link Reply.None} if the database is unavailable at the moment. */

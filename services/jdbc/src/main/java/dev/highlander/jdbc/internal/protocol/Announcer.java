@@ -52,13 +52,13 @@ final class Announcer {
     }
 
     @Nullable
-    Request next(String run) {
+    Request next(String life) {
         if (waiting.isEmpty()) {
             return null;
         }
         SortedMap<String, Long> tokens = new TreeMap<>();
         waiting.forEach((key, grant) -> tokens.put(key, grant.token()));
-        return new Request.Announce(run, tokens, announced);
+        return new Request.Announce(life, tokens, announced);
     }
 
     /** Passes the waiting grants on. {@code release} gets the holds of those that may not start any more. */

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Watches the beats of other runs by this node's own monotonic clock (rule 6). */
+/** Watches the beats of other lives by this node's own monotonic clock (rule 6). */
 public final class Beats {
     private final TableRules rules;
     private final Map<String, Seen> seen = new LinkedHashMap<>();
@@ -20,17 +20,17 @@ public final class Beats {
         this.rules = rules;
     }
 
-    /** Records the rows of all other runs. Returns whether keys may have come free since the last call. */
+    /** Records the rows of all other lives. Returns whether keys may have come free since the last call. */
     public boolean read(List<NodeRow> rows, Moment sent, Moment received) {
         boolean freed = false;
         for (NodeRow row : rows) {
-            Seen before = seen.get(row.run());
+            Seen before = seen.get(row.life());
             if (before == null || !rules.standsStill(before.row.beat(), row.beat())) {
-                seen.put(row.run(), new Seen(row, rules.watchedFrom(sent, received)));
+                seen.put(row.life(), new Seen(row, rules.watchedFrom(sent, received)));
             }
             freed |= before != null && before.row.freed() != row.freed();
         }
-        Set<String> present = rows.stream().map(NodeRow::run).collect(Collectors.toSet());
+        Set<String> present = rows.stream().map(NodeRow::life).collect(Collectors.toSet());
         return seen.keySet().retainAll(present) || freed;
     }
 
@@ -38,7 +38,7 @@ public final class Beats {
         return !seen.isEmpty();
     }
 
-    /** Returns a run whose beat has not changed for too long, or null. */
+    /** Returns a life whose beat has not changed for too long, or null. */
     @Nullable
     NodeRow dead(long now) {
         return seen.values().stream()
@@ -48,25 +48,25 @@ public final class Beats {
                 .orElse(null);
     }
 
-    /** Whether a run has a row, and its beat has changed recently enough. */
-    public boolean isAlive(String run, long now) {
-        Seen each = seen.get(run);
+    /** Whether a life has a row, and its beat has changed recently enough. */
+    public boolean isAlive(String life, long now) {
+        Seen each = seen.get(life);
         return each != null && now < deadAt(each);
     }
 
-    /** Lets {@link #dead} find other runs first, since this run's row could not be deleted. */
-    void putLast(String run) {
-        Seen each = seen.remove(run);
+    /** Lets {@link #dead} find other lives first, since this life's row could not be deleted. */
+    void putLast(String life) {
+        Seen each = seen.remove(life);
         if (each != null) {
-            seen.put(run, each);
+            seen.put(life, each);
         }
     }
 
-    void forget(String run) {
-        seen.remove(run);
+    void forget(String life) {
+        seen.remove(life);
     }
 
-    /** Returns the next time at which a run will count as {@linkplain #dead dead}, if no further heartbeat arrives. */
+    /** Returns the next time at which a life will count as {@linkplain #dead dead}, if no further heartbeat arrives. */
     long nextDeadAt(long now) {
         return seen.values().stream()
                 .mapToLong(this::deadAt)

@@ -15,12 +15,12 @@ final class Contest {
     Tenure held;
     /** This node does not take the key before this time, so that other nodes get a turn after this node has released the key. */
     long leftUntil;
-    /** The run that the present run of this node has last seen holding the key. */
+    /** The life that the present life of this node has last seen holding the key. */
     @Nullable
     String lastHolder;
 
     /** A key of this node, from the reply to its take to its release. */
-    record Tenure(long id, long claim, Contest contest, Run run, long token, OptionalLong previous) {}
+    record Tenure(long id, long claim, Contest contest, Life life, long token, OptionalLong previous) {}
 
     Contest(String key, String name) {
         this.key = key;

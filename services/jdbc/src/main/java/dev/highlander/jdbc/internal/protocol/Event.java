@@ -29,7 +29,7 @@ public sealed interface Event {
     /** This node has a text for all others. */
     record Say(String text) implements Event {}
 
-    /** A listener wants all notes: now, and in each later run before this node takes a key. */
+    /** A listener wants all notes: now, and in each later life before this node takes a key. */
     record Recall() implements Event {}
 
     /** All these {@linkplain Action.Watch watched} processes are certainly dead. */

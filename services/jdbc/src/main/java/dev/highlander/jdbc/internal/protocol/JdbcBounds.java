@@ -15,7 +15,7 @@ public final class JdbcBounds {
     /** {@code longestLease} is the longest lease that the tables allow, in nanoseconds. */
     public static Guarantee guarantee(TableRules rules, long longestLease) {
         long lease = rules.lease().nanos();
-        // Other nodes read the last beat within one poll. They then wait until the run counts as dead.
+        // Other nodes read the last beat within one poll. They then wait until the life counts as dead.
         long silent = rules.poll() + rules.deadAfter(lease);
         Map<Mishap, Duration> takeover = new EnumMap<>(Mishap.class);
         takeover.put(Mishap.CLEAN_STOP, Duration.ofNanos(rules.poll()));

@@ -12,16 +12,16 @@ public sealed interface Reply {
 
     record Looked(Server server) implements Reply {}
 
-    /** The rows of all runs. {@code texts} counts the rows of this namespace in the table of messages. */
+    /** The rows of all lives. {@code texts} counts the rows of this namespace in the table of messages. */
     record Nodes(List<NodeRow> rows, long texts) implements Reply {}
 
-    /** The row of one run. */
-    record NodeRow(String run, long beat, long freed, long lease) {}
+    /** The row of one life. */
+    record NodeRow(String life, long beat, long freed, long lease) {}
 
     /**
-     * Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the run.
+     * Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the life.
      *
-     * @param holders the runs that hold the other keys of a {@link Request.Find}
+     * @param holders the lives that hold the other keys of a {@link Request.Find}
      */
     record Keys(Map<String, Long> tokens, Map<String, String> holders) implements Reply {
         public Keys(Map<String, Long> tokens) {
@@ -33,7 +33,7 @@ public sealed interface Reply {
     record Terms(Map<String, TermRow> rows) implements Reply {}
 
     /** The announcement of one term: its child dies with {@code processes}. */
-    record TermRow(String run, long token, String processes) {}
+    record TermRow(String life, long token, String processes) {}
 
     record Texts(List<TextRow> rows) implements Reply {}
 

@@ -19,25 +19,25 @@ public sealed interface Request {
     /** Reads the values of {@link Server}, and checks that this user may take keys. */
     record Look() implements Request {}
 
-    /** Inserts the row of a new run. */
-    record Enter(String run) implements Request {}
+    /** Inserts the row of a new life. */
+    record Enter(String life) implements Request {}
 
     /**
-     * Confirms that the run has its row, on the server where it began. Also writes how often the run has released keys, for
+     * Confirms that the life has its row, on the server where it began. Also writes how often the life has released keys, for
      * other nodes to read.
      *
      * @param lowestBeat a row with a lower beat comes from an older copy of the table (rule 10)
      */
-    record Beat(String run, String incarnation, long lowestBeat, long freed) implements Request {}
+    record Beat(String life, String incarnation, long lowestBeat, long freed) implements Request {}
 
-    /** Reads the rows of all runs. */
+    /** Reads the rows of all lives. */
     record Poll() implements Request {}
 
-    /** Deletes the row of a run whose beat has not changed since it was read. */
-    record Fence(String run, long beat) implements Request {}
+    /** Deletes the row of a life whose beat has not changed since it was read. */
+    record Fence(String life, long beat) implements Request {}
 
-    /** Deletes the row of a run of this node. */
-    record Leave(String run) implements Request {}
+    /** Deletes the row of a life of this node. */
+    record Leave(String life) implements Request {}
 
     /**
      * Creates the rows of keys that have none, and reads which of these keys have no living holder. {@code keys} maps ids to
@@ -46,28 +46,28 @@ public sealed interface Request {
     record Find(Map<String, String> keys) implements Batch {}
 
     /** Takes keys, each only if its token is still the one that was read. The other values are those of a {@link Beat}. */
-    record Take(String run, String incarnation, long lowestBeat, Map<String, Tokens> keys) implements Batch {}
+    record Take(String life, String incarnation, long lowestBeat, Map<String, Tokens> keys) implements Batch {}
 
     /** The token that was read, and the token of the new term. */
     record Tokens(long seen, long next) {}
 
     /** Releases keys, each only if it still has the token of the released term. */
-    record Release(String run, Map<String, Long> keys) implements Batch {}
+    record Release(String life, Map<String, Long> keys) implements Batch {}
 
     /** Records that the children of terms, given as tokens by their keys, die with {@code processes} (rule 11). */
-    record Announce(String run, Map<String, Long> keys, String processes) implements AboutCertificates {}
+    record Announce(String life, Map<String, Long> keys, String processes) implements AboutCertificates {}
 
     /** Reads the announcements of the present terms of keys. */
     record ReadTerms(List<String> keys) implements AboutCertificates {}
 
-    /** Frees terms of another run whose processes are dead, each only if the key still has that holder and token (rule 12). */
-    record Free(String run, Map<String, Long> keys) implements Batch, AboutCertificates {}
+    /** Frees terms of another life whose processes are dead, each only if the key still has that holder and token (rule 12). */
+    record Free(String life, Map<String, Long> keys) implements Batch, AboutCertificates {}
 
-    /** Counts the keys of a run, and checks that this user may still take keys. */
-    record Count(String run) implements Request {}
+    /** Counts the keys of a life, and checks that this user may still take keys. */
+    record Count(String life) implements Request {}
 
-    /** Reads the keys of a run, with their tokens. */
-    record ReadOwn(String run) implements Request {}
+    /** Reads the keys of a life, with their tokens. */
+    record ReadOwn(String life) implements Request {}
 
     /** Records that a node has completed the first wait in this incarnation of the server. */
     record Settle(String incarnation) implements Request {}

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Decides about all the keys of one node: events and the time go in, actions come out. It has no threads, no I/O and no
  * clock.
  *
- * <p>A node has one row, its <em>run</em>, and confirms it by heartbeats. All its keys name that row as their holder. Each
+ * <p>A node has one row, its <em>life</em>, and confirms it by heartbeats. All its keys name that row as their holder. Each
  * heartbeat increments a counter in the row, the <em>beat</em>. If the beat does not change for too long, any other node
  * deletes the row, which frees all of its keys. One request is under way at a time. {@link TableRules} has the rules that
  * safety rests on.
@@ -34,7 +34,7 @@ public final class TableProtocol {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final TableRules rules;
-    private final Supplier<String> newRunId;
+    private final Supplier<String> newLifeId;
     private final Beats beats;
     private final Mailbox mailbox;
     private final Setbacks setbacks;
@@ -52,17 +52,17 @@ public final class TableProtocol {
     private final SortedMap<String, String> unknown = new TreeMap<>();
     /** Open keys that had no living holder when they were last read, with their tokens. */
     private final SortedMap<String, Long> free = new TreeMap<>();
-    /** Keys that the present run must still release in the table, with the tokens of their terms. */
+    /** Keys that the present life must still release in the table, with the tokens of their terms. */
     private final SortedMap<String, Long> givenUp = new TreeMap<>();
 
     /** The previous tokens for the take that is under way. A claim may be gone by the time of the reply. */
     private final Map<String, OptionalLong> previousTokens = new HashMap<>();
 
-    private @Nullable Run run;
+    private @Nullable Life life;
     /** Runs that have ended, but whose rows may still exist. */
-    private final List<Run> over = new ArrayList<>();
+    private final List<Life> over = new ArrayList<>();
     /**
-     * The server incarnation that has lost rows of this node. The field is cleared when a run has completed a first wait (rule
+     * The server incarnation that has lost rows of this node. The field is cleared when a life has completed a first wait (rule
      * 10).
      */
     private @Nullable String doubted;
@@ -105,22 +105,22 @@ public final class TableProtocol {
 
     private record Flight(long number, Request request, Moment sent, long limit) {}
 
-    TableProtocol(TableRules rules, Supplier<String> newRunId) {
-        this(rules, newRunId, null);
+    TableProtocol(TableRules rules, Supplier<String> newLifeId) {
+        this(rules, newLifeId, null);
     }
 
     /**
      * Creates a node without claims.
      *
-     * @param newRunId gives a random id each time
+     * @param newLifeId gives a random id each time
      * @param processes gives the processes that a covered child would die with, or null if there are none at the moment. It is
      *     null itself for a node that does not listen
      */
-    public TableProtocol(TableRules rules, Supplier<String> newRunId, @Nullable Supplier<@Nullable String> processes) {
+    public TableProtocol(TableRules rules, Supplier<String> newLifeId, @Nullable Supplier<@Nullable String> processes) {
         this.rules = rules;
-        this.newRunId = newRunId;
+        this.newLifeId = newLifeId;
         this.beats = new Beats(rules);
-        this.mailbox = new Mailbox(newRunId);
+        this.mailbox = new Mailbox(newLifeId);
         this.setbacks = new Setbacks(rules);
         this.watchlist = new Watchlist(rules, setbacks, processes != null);
         this.announcer = new Announcer(rules, processes == null ? () -> null : processes);
@@ -145,8 +145,8 @@ public final class TableProtocol {
         } else if (event instanceof Event.Say say) {
             mailbox.send(say.text());
         } else if (event instanceof Event.Certified certified) {
-            if (watchlist.certified(certified.processes()) && run != null) {
-                run.takesFrom = rules.takesFromAfterCertificate(run.takesFrom, now.at());
+            if (watchlist.certified(certified.processes()) && life != null) {
+                life.takesFrom = rules.takesFromAfterCertificate(life.takesFrom, now.at());
             }
         } else if (event instanceof Event.Nudged) {
             isNudged = true;
@@ -173,16 +173,16 @@ public final class TableProtocol {
         if (isFinished()) {
             return NEVER;
         }
-        long leaseEnds = run == null || run.trust == null
+        long leaseEnds = life == null || life.trust == null
                 ? NEVER
-                : run.trust.deadBy(rules.lease().nanos(), now.leap());
+                : life.trust.deadBy(rules.lease().nanos(), now.leap());
         return Math.min(leaseEnds, flight != null ? flight.limit : pausedUntil > now.at() ? pausedUntil : nextDueAt());
     }
 
     /** Ignores times that have passed: an overdue request is delayed by a setback, and waits for its retry time. */
     private long nextDueAt() {
         LongStream.Builder times = LongStream.builder().add(setbacks.nextRetryAt(now.at()));
-        if (run != null) {
+        if (life != null) {
             times.add(beatAt)
                     .add(pollAt)
                     .add(questions.isEmpty() ? NEVER : loadAt)
@@ -191,7 +191,7 @@ public final class TableProtocol {
                 times.add(countAt).add(open.isEmpty() ? NEVER : readFreeAt).add(watchlist.rereadAt());
                 free.keySet().forEach(key -> times.add(contest(key).leftUntil));
             } else {
-                times.add(run.takesFrom).add(run.server.incarnationMayReturn() ? NEVER : lookAt);
+                times.add(life.takesFrom).add(life.server.incarnationMayReturn() ? NEVER : lookAt);
             }
         }
         return times.build().filter(at -> at > now.at()).min().orElse(NEVER);
@@ -199,7 +199,7 @@ public final class TableProtocol {
 
     /** Whether this node can take keys as they become free. */
     public boolean isReady() {
-        return run != null && run.trust != null && isSettled() && !setbacks.hinder();
+        return life != null && life.trust != null && isSettled() && !setbacks.hinder();
     }
 
     /** Whether some kind of request has failed, and has not succeeded since. */
@@ -208,11 +208,11 @@ public final class TableProtocol {
     }
 
     private boolean isSettled() {
-        return run != null && now.at() >= run.takesFrom;
+        return life != null && now.at() >= life.takesFrom;
     }
 
     public boolean isFinished() {
-        return closing && holds.isEmpty() && run == null && over.isEmpty();
+        return closing && holds.isEmpty() && life == null && over.isEmpty();
     }
 
     // Claims and releases.
@@ -247,13 +247,13 @@ public final class TableProtocol {
         if (held == null) {
             return;
         }
-        held.run().holds--;
+        held.life().holds--;
         Contest contest = held.contest();
         contest.held = null;
         if (contest.claims.remove(held.claim())) {
             contest.claims.add(held.claim()); // other claims of this process come first
         }
-        if (held.run() == run) {
+        if (held.life() == life) {
             giveUp(contest.key, held.token(), isUnused ? held.previous() : OptionalLong.empty());
         }
         reopen(contest);
@@ -288,19 +288,19 @@ public final class TableProtocol {
         return contest;
     }
 
-    // The end of a run.
+    // The end of a life.
 
     private void endLease() {
-        if (run != null
-                && run.trust != null
-                && now.at() >= run.trust.deadBy(rules.lease().nanos(), now.leap())) {
-            end(run, Loss.EXPIRED);
+        if (life != null
+                && life.trust != null
+                && now.at() >= life.trust.deadBy(rules.lease().nanos(), now.leap())) {
+            end(life, Loss.EXPIRED);
         }
     }
 
-    /** Ends a run. Its row stays until its children have stopped, and a new run begins meanwhile. */
-    private void end(Run ended, Loss why) {
-        run = null;
+    /** Ends a life. Its row stays until its children have stopped, and a new life begins meanwhile. */
+    private void end(Life ended, Loss why) {
+        life = null;
         over.add(ended);
         announcer.cancel().forEach(grant -> release(grant.hold(), true));
         givenUp.clear();
@@ -311,14 +311,14 @@ public final class TableProtocol {
         contests.values().forEach(contest -> contest.lastHolder = null);
         countDiffers = false;
         for (Tenure held : holds.values()) {
-            if (held.run() == ended) {
+            if (held.life() == ended) {
                 actions.add(new Action.Lose(held.id(), why));
             }
         }
     }
 
     /** Rule 10: other nodes may still run keys that the table shows as free. */
-    private void endForLostRows(Run present) {
+    private void endForLostRows(Life present) {
         doubted = rules.waitsAfterLostRows() ? present.server.incarnation() : null;
         end(present, Loss.REVOKED);
     }
@@ -328,7 +328,7 @@ public final class TableProtocol {
     }
 
     private boolean isPresent(String id) {
-        return run != null && run.id.equals(id);
+        return life != null && life.id.equals(id);
     }
 
     // The choice of the next request.
@@ -340,45 +340,45 @@ public final class TableProtocol {
         Request request = next();
         if (request != null) {
             boolean onlyAsks = request instanceof Request.Question && contests.isEmpty();
-            boolean isUrgent = closing || (run != null && run.trust != null && !onlyAsks);
+            boolean isUrgent = closing || (life != null && life.trust != null && !onlyAsks);
             flight = new Flight(++lastRequest, request, now, now.at() + rules.replyLimit(isUrgent));
             actions.add(new Action.Send(flight.number, request));
         }
     }
 
     private @Nullable Request next() {
-        if (textsFirst && run != null && !isBeatFirst(run)) {
+        if (textsFirst && life != null && !isBeatFirst(life)) {
             textsFirst = false;
             if (mailbox.hasUntried() && allows(Request.AboutTexts.class)) {
                 return mailbox.next(now.at());
             }
         }
-        if (closing && run != null && rules.mayLeave(holds.size())) {
-            end(run, Loss.DISCONNECTED);
+        if (closing && life != null && rules.mayLeave(holds.size())) {
+            end(life, Loss.DISCONNECTED);
         }
-        for (Run each : over) {
+        for (Life each : over) {
             if (rules.mayLeave(each.holds) && (closing || allows(Request.Leave.class))) {
                 return new Request.Leave(each.id);
             }
         }
-        if (run == null) {
+        if (life == null) {
             return closing ? null : new Request.Look();
         }
-        if (!run.entered) {
-            return new Request.Enter(run.id);
+        if (!life.entered) {
+            return new Request.Enter(life.id);
         }
         if (askedLast) {
             askedLast = false;
-            Request other = nextOf(run);
-            return other == null ? nextQuestion(run) : other;
+            Request other = nextOf(life);
+            return other == null ? nextQuestion(life) : other;
         }
-        Request question = nextQuestion(run);
+        Request question = nextQuestion(life);
         askedLast = question != null;
-        return question == null ? nextOf(run) : question;
+        return question == null ? nextOf(life) : question;
     }
 
     /** The caller must send the returned request, because {@link Mailbox#next} returns some requests only once. */
-    private @Nullable Request nextQuestion(Run present) {
+    private @Nullable Request nextQuestion(Life present) {
         boolean beatsFirst = isBeatFirst(present);
         for (Request question : questions.values()) {
             if (!(question instanceof Request.Load)) {
@@ -392,7 +392,7 @@ public final class TableProtocol {
     }
 
     /** Whether a heartbeat is due on which a child depends. */
-    private boolean isBeatFirst(Run present) {
+    private boolean isBeatFirst(Life present) {
         return present.holds > 0 && now.at() >= beatAt;
     }
 
@@ -402,7 +402,7 @@ public final class TableProtocol {
                 .toList();
     }
 
-    private @Nullable Request nextOf(Run present) {
+    private @Nullable Request nextOf(Life present) {
         boolean due = now.at() >= beatAt || present.freed != present.freedTold;
         Request other = due && !(othersFirst && present.holds == 0) ? null : nextOther(present);
         othersFirst = false;
@@ -411,7 +411,7 @@ public final class TableProtocol {
                 : other;
     }
 
-    private @Nullable Request nextOther(Run present) {
+    private @Nullable Request nextOther(Life present) {
         if (present.trust == null) {
             return null;
         }
@@ -431,7 +431,7 @@ public final class TableProtocol {
         }
         NodeRow dead = beats.dead(now.at());
         if (dead != null && allows(Request.Fence.class)) {
-            return new Request.Fence(dead.run(), dead.beat());
+            return new Request.Fence(dead.life(), dead.beat());
         }
         Request find = nextFind();
         if (find != null) {
@@ -467,7 +467,7 @@ public final class TableProtocol {
         return nextFind();
     }
 
-    private @Nullable Request nextTowardsKey(Run present) {
+    private @Nullable Request nextTowardsKey(Life present) {
         Request take = awaitsNotes ? null : nextTake(present);
         Request request = take == null ? watchlist.nextFree(now.at()) : take;
         return request == null ? watchlist.nextRead(now.at()) : request;
@@ -483,7 +483,7 @@ public final class TableProtocol {
     }
 
     /** Leaves out a key whose release is not confirmed, because a late release could free the key in its new term. */
-    private @Nullable Request nextTake(Run present) {
+    private @Nullable Request nextTake(Life present) {
         SortedMap<String, Long> due = new TreeMap<>(free);
         due.keySet().removeIf(key -> now.at() < contest(key).leftUntil || givenUp.containsKey(key));
         SortedMap<String, Tokens> keys = new TreeMap<>();
@@ -509,7 +509,7 @@ public final class TableProtocol {
             failed(done.request, reply);
             return;
         }
-        boolean isTrusted = run != null && run.trust != null;
+        boolean isTrusted = life != null && life.trust != null;
         if (reply instanceof Reply.None || reply instanceof Reply.Refused) {
             boolean isRefused = reply instanceof Reply.Refused;
             failures++;
@@ -527,13 +527,13 @@ public final class TableProtocol {
         if (done.request instanceof Request.Look && reply instanceof Reply.Looked looked) {
             looked(looked.server());
         } else if (done.request instanceof Request.Enter enter && reply instanceof Reply.Rows) {
-            if (run != null && isPresent(enter.run())) {
-                run.entered = true;
+            if (life != null && isPresent(enter.life())) {
+                life.entered = true;
                 beatAt = now.at();
             }
         } else if (done.request instanceof Request.Beat beat && reply instanceof Reply.Rows rows) {
-            if (run != null && isPresent(beat.run())) {
-                beaten(run, beat, rows.count(), done.sent);
+            if (life != null && isPresent(beat.life())) {
+                beaten(life, beat, rows.count(), done.sent);
             }
         } else if (done.request instanceof Request.Poll && reply instanceof Reply.Nodes nodes) {
             polled(nodes.rows(), done.sent);
@@ -545,13 +545,13 @@ public final class TableProtocol {
         } else if (done.request instanceof Request.Forget forget && reply instanceof Reply.Rows) {
             mailbox.forgotten(forget.sender(), forget.upTo());
         } else if (done.request instanceof Request.Fence fence && reply instanceof Reply.Rows) {
-            beats.forget(fence.run());
-            if (open.stream().anyMatch(key -> fence.run().equals(contest(key).lastHolder))) {
+            beats.forget(fence.life());
+            if (open.stream().anyMatch(key -> fence.life().equals(contest(key).lastHolder))) {
                 actions.add(new Action.WaitedOut());
             }
             readFreeAt = now.at();
         } else if (done.request instanceof Request.Leave leave && reply instanceof Reply.Rows) {
-            over.removeIf(each -> each.id.equals(leave.run()));
+            over.removeIf(each -> each.id.equals(leave.life()));
             readFreeAt = now.at();
             actions.add(new Action.Nudge());
         } else if (done.request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
@@ -570,14 +570,14 @@ public final class TableProtocol {
             freed.keys().forEach(this::isFreed);
         } else if (done.request instanceof Request.Count count && reply instanceof Reply.Rows rows) {
             countAt = now.at() + rules.lease().nanos();
-            countDiffers = run != null && isPresent(count.run()) && rows.count() != run.holds + givenUp.size();
+            countDiffers = life != null && isPresent(count.life()) && rows.count() != life.holds + givenUp.size();
         } else if (done.request instanceof Request.ReadOwn own && reply instanceof Reply.Keys keys) {
-            if (run != null && isPresent(own.run())) {
-                compare(run, keys.tokens());
+            if (life != null && isPresent(own.life())) {
+                compare(life, keys.tokens());
             }
         } else if (done.request instanceof Request.Settle && reply instanceof Reply.Rows) {
-            if (run != null) {
-                run.settles = false;
+            if (life != null) {
+                life.settles = false;
             }
         } else if (done.request instanceof Request.Question question) {
             if (reply instanceof Reply.Notes notes) {
@@ -608,20 +608,20 @@ public final class TableProtocol {
     private void failed(Request request, Reply reply) {
         boolean isUnknown = !(reply instanceof Reply.Undone);
         if (request instanceof Request.Enter enter
-                && run != null
-                && isPresent(enter.run())
+                && life != null
+                && isPresent(enter.life())
                 && !rules.mayInsertAgain()) {
-            end(run, Loss.DISCONNECTED);
+            end(life, Loss.DISCONNECTED);
         } else if (request instanceof Request.Take take && isUnknown) {
             free.keySet().removeAll(take.keys().keySet());
             readFreeAt = now.at();
             countAt = now.at();
         } else if (request instanceof Request.Leave leave && closing) {
-            over.removeIf(each -> each.id.equals(leave.run())); // other nodes will delete the row
+            over.removeIf(each -> each.id.equals(leave.life())); // other nodes will delete the row
         } else if (request instanceof Request.Leave) {
             Collections.rotate(over, -1); // only this row may be locked
         } else if (request instanceof Request.Fence fence) {
-            beats.putLast(fence.run());
+            beats.putLast(fence.life());
         } else if (request instanceof Request.Question question && isUnknown) {
             answer(question, new Reply.None());
         } else if (request instanceof Request.Say) {
@@ -629,7 +629,7 @@ public final class TableProtocol {
         } else if (request instanceof Request.Announce) {
             announced(); // without an announcement, others only wait longer
         }
-        if (run == null && isUnknown) {
+        if (life == null && isUnknown) {
             List.copyOf(questions.keySet()).forEach(question -> answer(question, new Reply.None()));
         }
     }
@@ -653,21 +653,21 @@ public final class TableProtocol {
 
     private void looked(Server server) {
         lookAt = now.at() + rules.poll();
-        if (run == null) {
+        if (life == null) {
             doubted = server.incarnation().equals(doubted) ? doubted : null;
             if (!closing) {
-                run = new Run(newRunId.get(), server);
+                life = new Life(newLifeId.get(), server);
             }
-        } else if (!isSettled() && server.incarnation().equals(run.server.incarnation()) && mayTakeAtOnce(server)) {
-            run.takesFrom = now.at();
-            run.settles = false;
+        } else if (!isSettled() && server.incarnation().equals(life.server.incarnation()) && mayTakeAtOnce(server)) {
+            life.takesFrom = now.at();
+            life.settles = false;
         }
     }
 
-    private void beaten(Run present, Request.Beat beat, long rows, Moment sent) {
+    private void beaten(Life present, Request.Beat beat, long rows, Moment sent) {
         if (!rules.isConfirmed(rows)) {
             if (present.trust == null) {
-                pausedUntil = now.at() + rules.poll(); // the next run may fail in the same way
+                pausedUntil = now.at() + rules.poll(); // the next life may fail in the same way
                 actions.add(new Action.Stray());
             }
             endForLostRows(present);
@@ -684,7 +684,7 @@ public final class TableProtocol {
         actions.add(new Action.Trust(present.id, present.trust));
     }
 
-    private void begin(Run present) {
+    private void begin(Life present) {
         awaitsNotes = recalls;
         pollAt = now.at();
         readFreeAt = now.at();
@@ -701,17 +701,17 @@ public final class TableProtocol {
         pollAt = sent.at() + rules.poll();
         Set<String> ours = new HashSet<>();
         over.forEach(each -> ours.add(each.id));
-        if (run != null) {
-            ours.add(run.id);
-            run.polled(rows);
+        if (life != null) {
+            ours.add(life.id);
+            life.polled(rows);
             for (NodeRow row : rows) {
-                if (row.run().equals(run.id)) {
-                    run.lowestBeat = Math.max(run.lowestBeat, row.beat()); // heartbeats whose replies were lost
+                if (row.life().equals(life.id)) {
+                    life.lowestBeat = Math.max(life.lowestBeat, row.beat()); // heartbeats whose replies were lost
                 }
             }
         }
         List<NodeRow> others =
-                rows.stream().filter(row -> !ours.contains(row.run())).toList();
+                rows.stream().filter(row -> !ours.contains(row.life())).toList();
         if (beats.read(others, sent, now)) {
             readFreeAt = now.at();
         }
@@ -747,7 +747,7 @@ public final class TableProtocol {
     private void isHeld(String key, String holder) {
         seek(key, holder);
         Contest contest = contests.get(key);
-        if (contest != null && run != null && run.hasPolled() && !isPresent(holder)) {
+        if (contest != null && life != null && life.hasPolled() && !isPresent(holder)) {
             contest.lastHolder = holder;
         }
     }
@@ -756,7 +756,7 @@ public final class TableProtocol {
      * A failover may have lost later terms than the row shows. The row's token is certain only if the key has had a holder on this
      * incarnation of the server, because each later term has then changed the row.
      */
-    private OptionalLong previousToken(Run present, Contest contest, long seen) {
+    private OptionalLong previousToken(Life present, Contest contest, long seen) {
         return present.sharesServerWith(contest.lastHolder)
                 ? OptionalLong.of(unused.skip(contest.key, seen))
                 : OptionalLong.empty();
@@ -764,8 +764,8 @@ public final class TableProtocol {
 
     private void took(Request.Take take, Map<String, Long> taken) {
         free.keySet().removeAll(take.keys().keySet());
-        if (run == null || !isPresent(take.run())) {
-            return; // these keys come free when the ended run's row is deleted
+        if (life == null || !isPresent(take.life())) {
+            return; // these keys come free when the ended life's row is deleted
         }
         for (Map.Entry<String, Long> each : taken.entrySet()) {
             Contest contest = contests.get(each.getKey());
@@ -774,16 +774,16 @@ public final class TableProtocol {
                 giveUp(each.getKey(), each.getValue(), previous);
                 continue;
             }
-            Tenure held = new Tenure(++lastHold, contest.claims.element(), contest, run, each.getValue(), previous);
+            Tenure held = new Tenure(++lastHold, contest.claims.element(), contest, life, each.getValue(), previous);
             contest.held = held;
-            run.holds++;
+            life.holds++;
             holds.put(held.id(), held);
             reopen(contest);
-            Action.Grant grant = new Action.Grant(held.claim(), held.id(), run.id, held.token(), previous);
+            Action.Grant grant = new Action.Grant(held.claim(), held.id(), life.id, held.token(), previous);
             if (!announcer.delays(contest.key, grant)) {
                 actions.add(grant);
             }
-            contest.lastHolder = run.id;
+            contest.lastHolder = life.id;
         }
         take.keys().keySet().forEach(key -> seek(key, null)); // other nodes were quicker for the keys that stay open
     }
@@ -793,10 +793,10 @@ public final class TableProtocol {
     }
 
     private void released(Request.Release release) {
-        if (run == null || !isPresent(release.run())) {
+        if (life == null || !isPresent(release.life())) {
             return;
         }
-        run.freed++;
+        life.freed++;
         long leftUntil = beats.areThereOthers() ? now.at() + rules.poll() * 3 / 2 : now.at();
         release.keys().forEach((key, token) -> {
             givenUp.remove(key, token);
@@ -808,18 +808,18 @@ public final class TableProtocol {
         });
     }
 
-    /** Compares the holds with the table. A take whose reply was lost may have given this run keys that it does not know of. */
-    private void compare(Run present, Map<String, Long> tokens) {
+    /** Compares the holds with the table. A take whose reply was lost may have given this life keys that it does not know of. */
+    private void compare(Life present, Map<String, Long> tokens) {
         countDiffers = false;
         for (Tenure held : holds.values()) {
-            if (held.run() == present && !Long.valueOf(held.token()).equals(tokens.get(held.contest().key))) {
+            if (held.life() == present && !Long.valueOf(held.token()).equals(tokens.get(held.contest().key))) {
                 endForLostRows(present); // somebody has changed the table
                 return;
             }
         }
         tokens.forEach((key, token) -> {
             Contest contest = contests.get(key);
-            if (contest == null || contest.held == null || contest.held.run() != present) {
+            if (contest == null || contest.held == null || contest.held.life() != present) {
                 boolean neverStarted = givenUp.putIfAbsent(key, token) == null;
                 if (neverStarted && contest != null) {
                     contest.lastHolder = null; // the row no longer shows the last term that could start a child

@@ -27,7 +27,7 @@ public class TableRules {
         return lease;
     }
 
-    /** Rule 1: a run whose insert was not confirmed is given up, since that insert may still be executed. */
+    /** Rule 1: a life whose insert was not confirmed is given up, since that insert may still be executed. */
     boolean mayInsertAgain() {
         return false;
     }
@@ -42,7 +42,7 @@ public class TableRules {
         return rows == 1;
     }
 
-    /** Rule 3: a node deletes the row of a run once all the children of that run have stopped. */
+    /** Rule 3: a node deletes the row of a life once all the children of that life have stopped. */
     boolean mayLeave(int holds) {
         return holds == 0;
     }
@@ -52,7 +52,7 @@ public class TableRules {
         return Math.max(seen + 1, clockMillis);
     }
 
-    /** Rule 6: only a run whose beat has not changed may be dead. */
+    /** Rule 6: only a life whose beat has not changed may be dead. */
     boolean standsStill(long before, long beat) {
         return before == beat;
     }
@@ -63,21 +63,21 @@ public class TableRules {
     }
 
     /**
-     * Rule 6: how long a run's beat must stay unchanged before the run counts as dead, given that run's lease. 1.25 leases are
+     * Rule 6: how long a life's beat must stay unchanged before the life counts as dead, given that life's lease. 1.25 leases are
      * enough for clock rates within 10 %.
      */
     public long deadAfter(long itsLease) {
         return itsLease / 4 * 5;
     }
 
-    /** Rule 8: whether a run may take keys at once. */
+    /** Rule 8: whether a life may take keys at once. */
     boolean isSettled(Server server) {
         return server.excludesEarlierCopy()
                 || (!server.incarnationMayReturn() && server.settled().equals(server.incarnation()));
     }
 
     /**
-     * Rule 8: how long a run waits if the server is not settled, counted from the receipt of the reply to its first heartbeat.
+     * Rule 8: how long a life waits if the server is not settled, counted from the receipt of the reply to its first heartbeat.
      */
     long firstWait(Server server) {
         return deadAfter(server.longestLease());

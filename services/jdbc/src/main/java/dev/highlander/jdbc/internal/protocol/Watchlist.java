@@ -30,7 +30,7 @@ final class Watchlist {
     private final Set<String> reread = new HashSet<>();
     private long rereadAt = Long.MAX_VALUE;
 
-    /** The announced terms, as tokens by their keys: first by the announced processes, then by the run. */
+    /** The announced terms, as tokens by their keys: first by the announced processes, then by the life. */
     private final Map<String, Map<String, SortedMap<String, Long>>> terms = new HashMap<>();
 
     private Set<String> watched = Set.of();
@@ -74,12 +74,12 @@ final class Watchlist {
         }
         TermRow term = one.term;
         one.term = null;
-        terms.computeIfPresent(term.processes(), (processes, runs) -> {
-            runs.computeIfPresent(term.run(), (run, tokens) -> {
+        terms.computeIfPresent(term.processes(), (processes, lives) -> {
+            lives.computeIfPresent(term.life(), (life, tokens) -> {
                 tokens.remove(key);
                 return tokens.isEmpty() ? null : tokens;
             });
-            return runs.isEmpty() ? null : runs;
+            return lives.isEmpty() ? null : lives;
         });
     }
 
@@ -103,7 +103,7 @@ final class Watchlist {
                 one.term = term;
                 one.misses = 0;
                 terms.computeIfAbsent(term.processes(), first -> new TreeMap<>())
-                        .computeIfAbsent(term.run(), first -> new TreeMap<>())
+                        .computeIfAbsent(term.life(), first -> new TreeMap<>())
                         .put(key, term.token());
             } else if (one.misses < REREADS) {
                 reread.add(key);
@@ -130,10 +130,10 @@ final class Watchlist {
     @Nullable
     Request nextFree(long now) {
         for (String processes : dead) {
-            for (var run : terms.getOrDefault(processes, Map.of()).entrySet()) {
-                SortedMap<String, Long> tokens = setbacks.batch(Request.Free.class, run.getValue(), now);
+            for (var life : terms.getOrDefault(processes, Map.of()).entrySet()) {
+                SortedMap<String, Long> tokens = setbacks.batch(Request.Free.class, life.getValue(), now);
                 if (!tokens.isEmpty()) {
-                    return new Request.Free(run.getKey(), tokens);
+                    return new Request.Free(life.getKey(), tokens);
                 }
             }
         }

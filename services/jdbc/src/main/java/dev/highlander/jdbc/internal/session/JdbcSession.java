@@ -9,9 +9,9 @@ import dev.highlander.jdbc.internal.protocol.Request;
 import dev.highlander.jdbc.internal.protocol.TableProtocol;
 import dev.highlander.jdbc.internal.protocol.TableRules;
 import dev.highlander.jdbc.internal.sql.Identity;
+import dev.highlander.jdbc.internal.sql.LifeId;
 import dev.highlander.jdbc.internal.sql.MemoryDatabases;
 import dev.highlander.jdbc.internal.sql.Problems;
-import dev.highlander.jdbc.internal.sql.RunId;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.jdbc.internal.sql.TablePlace;
 import dev.highlander.lock.Check;
@@ -90,10 +90,10 @@ public final class JdbcSession {
     private volatile @Nullable TablePlace place;
 
     private @Nullable TableLink link;
-    /** The trust in all holds of the latest run. */
+    /** The trust in all holds of the latest life. */
     private @Nullable Trust trust;
 
-    private String run = "";
+    private String life = "";
     /** The longest lease that the tables allow, in nanoseconds; this node's own lease until the tables are read. */
     private volatile long longestLease;
 
@@ -133,7 +133,7 @@ public final class JdbcSession {
         this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
         this.lifelines = openLifelines(listen);
         this.protocol = new TableProtocol(
-                rules, () -> RunId.random(identity.namespace()), listen.isOn() ? lifelines::announcement : null);
+                rules, () -> LifeId.random(identity.namespace()), listen.isOn() ? lifelines::announcement : null);
         this.claimants = new Claimants(
                 work::execute,
                 telling::execute,
@@ -370,11 +370,11 @@ public final class JdbcSession {
         problem = protocol.hasSetbacks() ? problem : null;
         long now = time.nanos();
         OptionalLong left = OptionalLong.empty();
-        if (trust != null && run.equals(trusted.run())) {
+        if (trust != null && life.equals(trusted.life())) {
             left = claimants.holdAny() ? OptionalLong.of(trust.deadBy() - now) : left;
             trust.extend(trusted.from());
         } else {
-            run = trusted.run();
+            life = trusted.life();
             trust = new Trust(trusted.from(), rules.lease(), time);
         }
         Check check = new Check(now - trusted.from().at(), left);

@@ -65,7 +65,7 @@ final class AnnouncementTable {
                     ? updated
                     : updated
                             + statements.update(sql.announceFirst(
-                                    new Request.Announce(announce.run(), missing, announce.processes())));
+                                    new Request.Announce(announce.life(), missing, announce.processes())));
         });
     }
 

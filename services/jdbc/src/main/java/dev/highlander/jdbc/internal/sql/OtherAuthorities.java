@@ -55,13 +55,13 @@ final class OtherAuthorities {
     }
 
     /** Returns the keys that are visibly held elsewhere. */
-    Set<String> held(Set<String> keys, String ownRun) throws SQLException {
+    Set<String> held(Set<String> keys, String ownLife) throws SQLException {
         Map<String, Problem> held = new TreeMap<>();
         findSchemas();
         if (schemas.size() > 1) {
             for (String schema : schemas) {
                 try {
-                    findInSchema(schema, keys, ownRun, held);
+                    findInSchema(schema, keys, ownLife, held);
                 } catch (SQLException e) {
                     if (Errors.meaningOf(e)
                             != Errors.Meaning.LOCKED) { // a lock in another schema must not stop this node
@@ -80,19 +80,19 @@ final class OtherAuthorities {
         return held.keySet();
     }
 
-    private void findInSchema(String schema, Set<String> keys, String ownRun, Map<String, Problem> held)
+    private void findInSchema(String schema, Set<String> keys, String ownLife, Map<String, Problem> held)
             throws SQLException {
         Statements there = statements.in(schema);
         List<KeyRow> rows = there.tryToQuery(TableSql.read(keys), KeyRow::read);
         List<NodeRow> nodes = there.tryToQuery(Sql.of(TableSql.POLL), Tables::nodeRow);
-        if (nodes.stream().anyMatch(node -> node.run().equals(ownRun))) {
+        if (nodes.stream().anyMatch(node -> node.life().equals(ownLife))) {
             return;
         }
         Moment now = Moment.now(time);
         Beats beats = beatsBySchema.computeIfAbsent(schema, first -> new Beats(new TableRules(identity.lease())));
         beats.read(nodes, now, now);
         for (KeyRow row : rows) {
-            if (row.run() != null && beats.isAlive(row.run(), now.at())) {
+            if (row.life() != null && beats.isAlive(row.life(), now.at())) {
                 held.put(row.key(), Problems.heldInSchema(row.name(), schema));
             }
         }

@@ -48,7 +48,7 @@ public final class TableDirectory {
     private final Connector connector;
     private final @Nullable String schema;
     private final Lock reading = new ReentrantLock();
-    /** The last heartbeat of each run, kept from one reading to the next. */
+    /** The last heartbeat of each life, kept from one reading to the next. */
     private final Map<String, Beat> beats = new HashMap<>();
 
     /** The connection of one reading. Highlander's timeouts stay set on the connection, so a pool must not hand it out again. */
@@ -60,7 +60,7 @@ public final class TableDirectory {
     }
 
     /** A row of {@link TableSql#DIRECTORY}. */
-    private record Row(String id, Key key, Holder holder, String run, Lease lease) {
+    private record Row(String id, Key key, Holder holder, String life, Lease lease) {
         static Row read(ResultSet row) throws SQLException {
             return new Row(
                     row.getString(1),
@@ -82,7 +82,7 @@ public final class TableDirectory {
     }
 
     /** A row of {@link TableSql#NODES}. */
-    private record Member(String run, String name, Lease lease) {
+    private record Member(String life, String name, Lease lease) {
         static Member read(ResultSet row) throws SQLException {
             return new Member(
                     row.getString(1), AsciiText.read(row.getString(2)), Lease.of(Duration.ofMillis(row.getLong(3))));
@@ -90,7 +90,7 @@ public final class TableDirectory {
     }
 
     /**
-     * The last heartbeat of a run.
+     * The last heartbeat of a life.
      *
      * @param since when this heartbeat was first read, by {@link System#nanoTime}
      * @param seen whether the heartbeat came while this object was watching
@@ -182,8 +182,8 @@ public final class TableDirectory {
             readBeats(statements);
             long now = System.nanoTime();
             List<String> connected = members.stream()
-                    .filter(node -> RunId.mayBeOf(node.run, namespace) && !node.name.equals(VISITOR))
-                    .filter(node -> beats.containsKey(node.run) && silence(node.run, now) <= deadAfter(node.lease))
+                    .filter(node -> LifeId.mayBeOf(node.life, namespace) && !node.name.equals(VISITOR))
+                    .filter(node -> beats.containsKey(node.life) && silence(node.life, now) <= deadAfter(node.lease))
                     .map(Member::name)
                     .toList();
             return new Roster(Optional.of(connected), holders, keys);
@@ -226,16 +226,16 @@ public final class TableDirectory {
             List<Row> rows = rows(statements, namespace);
             while (true) {
                 readBeats(statements);
-                if (!rows.stream().allMatch(row -> beats.containsKey(row.run))) {
+                if (!rows.stream().allMatch(row -> beats.containsKey(row.life))) {
                     rows = rows(statements, namespace); // another node may have the key now
                     continue;
                 }
                 long now = System.nanoTime();
                 if (rows.stream()
                         .allMatch(
-                                row -> isAlive(row, now) || silence(row.run, now) > patience.applyAsLong(row.lease))) {
+                                row -> isAlive(row, now) || silence(row.life, now) > patience.applyAsLong(row.lease))) {
                     return rows.stream()
-                            .filter(row -> silence(row.run, now) <= deadAfter(row.lease))
+                            .filter(row -> silence(row.life, now) <= deadAfter(row.lease))
                             .map(row -> new Entry(
                                     row.key,
                                     isAlive(row, now) ? State.HELD : State.SILENT,
@@ -257,15 +257,15 @@ public final class TableDirectory {
     }
 
     private boolean isAlive(Row row, long now) {
-        return beat(row.run).seen && silence(row.run, now) <= silentAfter(row.lease);
+        return beat(row.life).seen && silence(row.life, now) <= silentAfter(row.lease);
     }
 
-    private long silence(String run, long now) {
-        return now - beat(run).since;
+    private long silence(String life, long now) {
+        return now - beat(life).since;
     }
 
-    private Beat beat(String run) {
-        return Objects.requireNonNull(beats.get(run));
+    private Beat beat(String life) {
+        return Objects.requireNonNull(beats.get(life));
     }
 
     private static long silentAfter(Lease lease) {
@@ -298,10 +298,10 @@ public final class TableDirectory {
     private void readBeats(Statements statements) throws SQLException {
         Map<String, Long> counts = statements.queryMap(Sql.of(TableSql.POLL), row -> row.getLong(2));
         long now = System.nanoTime();
-        counts.forEach((run, count) -> {
-            Beat last = beats.get(run);
+        counts.forEach((life, count) -> {
+            Beat last = beats.get(life);
             if (last == null || last.count != count) {
-                beats.put(run, new Beat(count, now, last != null));
+                beats.put(life, new Beat(count, now, last != null));
             }
         });
         beats.keySet().retainAll(counts.keySet());

@@ -31,7 +31,7 @@ public final class TableSql {
 
     static final String FORGET = "delete from highlander_message where sender = ? and number_sent <= ?";
 
-    /** Rule 6: deletes a run only if its beat has not changed since it was read. */
+    /** Rule 6: deletes a life only if its beat has not changed since it was read. */
     static final String FENCE = "delete from highlander_node where run_id = ? and beat = ?";
 
     static final String LEAVE = "delete from highlander_node where run_id = ?";
@@ -95,7 +95,7 @@ public final class TableSql {
                 "update highlander_node set beat = beat + 1, freed = ? where run_id = ? and beat >= ? and "
                         + incarnation + " = ?",
                 beat.freed(),
-                beat.run(),
+                beat.life(),
                 beat.lowestBeat(),
                 beat.incarnation());
     }
@@ -105,7 +105,7 @@ public final class TableSql {
         return "update highlander_server set settled = ? where id = 1 and " + incarnation + " = ?";
     }
 
-    /** Reads keys. The run is null unless the holder has a row. */
+    /** Reads keys. The life is null unless the holder has a row. */
     static Sql read(Collection<String> keys) {
         return Sql.of("select key_id, token, k.name, n.run_id from highlander_key k"
                         + " left join highlander_node n on n.run_id = k.holder where ")
@@ -123,7 +123,7 @@ public final class TableSql {
 
     /** Rules 4, 7 and 10. */
     Sql take(Request.Take take) {
-        return Sql.of("update highlander_key set holder = ?, token = ", take.run())
+        return Sql.of("update highlander_key set holder = ?, token = ", take.life())
                 .then(byKey(take.keys(), Tokens::next))
                 .then(withTokens(take.keys(), Tokens::seen))
                 .then(
@@ -131,21 +131,21 @@ public final class TableSql {
                                 + " or not exists (select 1 from highlander_node n where n.run_id = highlander_key.holder))"
                                 + " and exists (select 1 from highlander_node m where m.run_id = ? and m.beat >= ?)"
                                 + " and " + incarnation + " = ?",
-                        List.of(take.run(), take.lowestBeat(), take.incarnation()));
+                        List.of(take.life(), take.lowestBeat(), take.incarnation()));
     }
 
-    /** Rules 5 and 12: ends terms of a run, which are given as tokens by their keys. */
-    static Sql release(String run, Map<String, Long> keys) {
+    /** Rules 5 and 12: ends terms of a life, which are given as tokens by their keys. */
+    static Sql release(String life, Map<String, Long> keys) {
         return Sql.of("update highlander_key set holder = '-'")
                 .then(withTokens(keys, Long::longValue))
-                .then(" and holder = ?", List.of(run));
+                .then(" and holder = ?", List.of(life));
     }
 
     /** Rule 11, for keys that have a row. Holder, token and processes always change together. */
     static Sql announce(Request.Announce announce) {
         return Sql.of(
                         "update highlander_announcement set holder = ?, processes = ?, token = ",
-                        announce.run(),
+                        announce.life(),
                         announce.processes())
                 .then(byKey(announce.keys(), Long::longValue))
                 .then(Sql.of(" where "))
@@ -160,7 +160,7 @@ public final class TableSql {
     Sql announceFirst(Request.Announce announce) {
         List<Object> values = new ArrayList<>();
         announce.keys()
-                .forEach((key, token) -> Collections.addAll(values, key, announce.run(), token, announce.processes()));
+                .forEach((key, token) -> Collections.addAll(values, key, announce.life(), token, announce.processes()));
         return new Sql(
                 "insert into highlander_announcement (key_id, holder, token, processes) "
                         + dialect.rows("?, ?, ?, ?", announce.keys().size()),

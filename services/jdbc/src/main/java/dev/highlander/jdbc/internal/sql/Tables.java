@@ -41,9 +41,9 @@ public final class Tables {
 
     private @Nullable TablePlace place;
 
-    /** A row of {@link TableSql#read}. {@code run} is null unless the holder has a row. */
+    /** A row of {@link TableSql#read}. {@code life} is null unless the holder has a row. */
     record KeyRow(
-            String key, long token, String name, @Nullable String run) {
+            String key, long token, String name, @Nullable String life) {
         static KeyRow read(ResultSet row) throws SQLException {
             return new KeyRow(row.getString(1), row.getLong(2), AsciiText.read(row.getString(3)), row.getString(4));
         }
@@ -108,27 +108,27 @@ public final class Tables {
         } else if (request instanceof Request.Enter enter) {
             String name = AsciiText.write(identity.name(), LONGEST_NODE);
             return rows(Sql.of(
-                    TableSql.ENTER, enter.run(), identity.lease().length().toMillis(), name));
+                    TableSql.ENTER, enter.life(), identity.lease().length().toMillis(), name));
         } else if (request instanceof Request.Beat beat) {
             return rows(sql.beat(beat));
         } else if (request instanceof Request.Poll) {
             return poll();
         } else if (request instanceof Request.Fence fence) {
-            return rows(Sql.of(TableSql.FENCE, fence.run(), fence.beat()));
+            return rows(Sql.of(TableSql.FENCE, fence.life(), fence.beat()));
         } else if (request instanceof Request.Leave leave) {
-            return rows(Sql.of(TableSql.LEAVE, leave.run()));
+            return rows(Sql.of(TableSql.LEAVE, leave.life()));
         } else if (request instanceof Request.Find find) {
             return find(find.keys());
         } else if (request instanceof Request.Take take) {
             return take(take);
         } else if (request instanceof Request.Release release) {
-            return rows(TableSql.release(release.run(), release.keys()));
+            return rows(TableSql.release(release.life(), release.keys()));
         } else if (request instanceof Request.Announce announce) {
             return new Reply.Rows(announcements.write(announce));
         } else if (request instanceof Request.ReadTerms read) {
             return new Reply.Terms(announcements.read(read.keys()));
         } else if (request instanceof Request.Free free) {
-            return rows(TableSql.release(free.run(), free.keys()));
+            return rows(TableSql.release(free.life(), free.keys()));
         } else if (request instanceof Request.Count count) {
             admission.checkAgain();
             retryUnreadable();
@@ -136,10 +136,10 @@ public final class Tables {
                 announcements.probe();
             }
             return statements
-                    .query(Sql.of(TableSql.COUNT, count.run()), row -> new Reply.Rows(row.getLong(1)))
+                    .query(Sql.of(TableSql.COUNT, count.life()), row -> new Reply.Rows(row.getLong(1)))
                     .get(0);
         } else if (request instanceof Request.ReadOwn own) {
-            return new Reply.Keys(statements.queryMap(Sql.of(TableSql.READ_OWN, own.run()), row -> row.getLong(2)));
+            return new Reply.Keys(statements.queryMap(Sql.of(TableSql.READ_OWN, own.life()), row -> row.getLong(2)));
         } else if (request instanceof Request.Settle settle) {
             return rows(Sql.of(sql.settle(), settle.incarnation(), settle.incarnation()));
         } else if (request instanceof Request.Say say) {
@@ -254,10 +254,10 @@ public final class Tables {
         Map<String, String> holders = new TreeMap<>();
         for (KeyRow row : statements.query(TableSql.read(names.keySet()), KeyRow::read)) {
             missing.remove(row.key);
-            if (row.run == null) {
+            if (row.life == null) {
                 free.put(row.key, row.token);
             } else {
-                holders.put(row.key, row.run);
+                holders.put(row.key, row.life);
             }
         }
         if (!missing.isEmpty()) {
@@ -271,18 +271,18 @@ public final class Tables {
     /** The statement only returns how many keys it took. If it took some but not all, a second statement reads which ones. */
     private Reply take(Request.Take take) throws SQLException {
         Map<String, Tokens> keys = new TreeMap<>(take.keys());
-        keys.keySet().removeAll(others.held(take.keys().keySet(), take.run()));
+        keys.keySet().removeAll(others.held(take.keys().keySet(), take.life()));
         long count = keys.isEmpty()
                 ? 0
                 : statements.update(
-                        sql.take(new Request.Take(take.run(), take.incarnation(), take.lowestBeat(), keys)));
+                        sql.take(new Request.Take(take.life(), take.incarnation(), take.lowestBeat(), keys)));
         Map<String, Long> taken = new TreeMap<>();
         if (count == keys.size()) {
             keys.forEach((key, tokens) -> taken.put(key, tokens.next()));
         } else if (count != 0) {
             for (KeyRow row : statements.query(TableSql.read(keys.keySet()), KeyRow::read)) {
                 Tokens tokens = keys.get(row.key);
-                if (take.run().equals(row.run) && tokens != null && tokens.next() == row.token) {
+                if (take.life().equals(row.life) && tokens != null && tokens.next() == row.token) {
                     taken.put(row.key, row.token);
                 }
             }

@@ -60,7 +60,7 @@ final class CertificatesTest {
         }
 
         void reply() {
-            reply(tables.execute(stalled.request(), Set.copyOf(tables.runs()), now));
+            reply(tables.execute(stalled.request(), Set.copyOf(tables.lives()), now));
         }
 
         void reply(Reply reply) {
@@ -180,14 +180,14 @@ final class CertificatesTest {
     @Test
     void a_run_that_ends_during_the_announcement_starts_nothing_and_takes_the_key_again() {
         Node next = announcing(holder());
-        String ended = ((Request.Announce) next.stalled.request()).run();
+        String ended = ((Request.Announce) next.stalled.request()).life();
         next.stalls = request -> false;
         next.stalled = null;
 
         now += L;
         pass(L);
 
-        assertThat(next.grants).singleElement().extracting(Action.Grant::run).isNotEqualTo(ended);
+        assertThat(next.grants).singleElement().extracting(Action.Grant::life).isNotEqualTo(ended);
     }
 
     @Test

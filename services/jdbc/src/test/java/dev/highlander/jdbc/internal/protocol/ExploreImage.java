@@ -37,8 +37,8 @@ final class ExploreImage extends Image {
         return Set.copyOf(image.names);
     }
 
-    static String beat(String run, long beat) {
-        return run + "#" + beat;
+    static String beat(String life, long beat) {
+        return life + "#" + beat;
     }
 
     @Override
@@ -46,9 +46,9 @@ final class ExploreImage extends Image {
         if (value instanceof String text && text.startsWith("run-")) {
             names.add(text);
         } else if (value instanceof NodeRow row) {
-            names.add(beat(row.run(), row.beat()));
+            names.add(beat(row.life(), row.beat()));
         } else if (value instanceof Request.Fence fence) {
-            names.add(beat(fence.run(), fence.beat()));
+            names.add(beat(fence.life(), fence.beat()));
         }
         super.any(value);
     }
@@ -69,7 +69,7 @@ final class ExploreImage extends Image {
                     "ExploreNode.request",
                     "ExploreNode.started",
                     "TableProtocol.rules",
-                    "TableProtocol.newRunId",
+                    "TableProtocol.newLifeId",
                     "TableProtocol.lastRequest",
                     "TableProtocol.lastHold",
                     "TableProtocol.actions",
@@ -81,8 +81,8 @@ final class ExploreImage extends Image {
                     "Announcer.processes",
                     "Grant.previous",
                     "Setbacks.rules",
-                    "Run.lowestBeat",
-                    "Run.unproven", // this and the next five only decide about the previous token
+                    "Life.lowestBeat",
+                    "Life.unproven", // this and the next five only decide about the previous token
                     "TableProtocol.textsFirst",
                     "TableProtocol.unused",
                     "TableProtocol.previousTokens",
@@ -98,14 +98,14 @@ final class ExploreImage extends Image {
                     "TableProtocol.lookAt",
                     "TableProtocol.countAt",
                     "TableProtocol.readFreeAt",
-                    "Run.takesFrom",
+                    "Life.takesFrom",
                     "Watchlist.rereadAt",
                     "Flight.limit",
                     "Contest.leftUntil" -> due((Long) value);
             // The protocol plans its next event by what the machine had slept at the last one.
             case "TableProtocol.now" -> write((node.leap() - ((Moment) value).leap()) / node.step());
             case "Seen.since" -> due((Long) value + node.rules.deadAfter(ExploreNode.LEASE.nanos()));
-            case "Run.trust", "Flight.sent" -> moment((Moment) value);
+            case "Life.trust", "Flight.sent" -> moment((Moment) value);
             case "TableProtocol.failures" ->
                 write(Math.min((Integer) value, 2)); // the next pause ends at the next step
             case "Setbacks.byKind" -> setbacks((Map<?, ?>) value);
@@ -113,7 +113,7 @@ final class ExploreImage extends Image {
             case "Setback.failures" -> write(Math.min((Integer) value, 2));
             case "TableProtocol.holds" -> any(((Map<?, ?>) value).values());
             case "Tenure.id", "Child.hold", "Grant.hold" -> write(holds.computeIfAbsent(value, hold -> holds.size()));
-            case "Child.run" -> {
+            case "Child.life" -> {
                 any(value);
                 due(node.deadBy((String) value));
             }

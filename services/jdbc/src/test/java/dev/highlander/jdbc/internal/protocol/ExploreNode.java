@@ -39,7 +39,7 @@ final class ExploreNode {
      * @param reply the reply that comes, or null
      * @param run the number of a run id, or of a process, that nothing mentions
      */
-    record Input(Kind kind, int clock, Reply reply, int run) {}
+    record Input(Kind kind, int clock, Reply reply, int life) {}
 
     /**
      * The node's answer to an input.
@@ -53,15 +53,15 @@ final class ExploreNode {
     /** A child from its grant on. */
     static final class Child {
         final long hold;
-        final String run;
+        final String life;
         final long token;
         boolean runs;
         boolean isReleased;
         boolean isTree;
 
-        Child(long hold, String run, long token) {
+        Child(long hold, String life, long token) {
             this.hold = hold;
-            this.run = run;
+            this.life = life;
             this.token = token;
         }
     }
@@ -85,7 +85,7 @@ final class ExploreNode {
 
     // Of the present event.
     private int clock;
-    private int nextRun;
+    private int nextLife;
     private boolean hungUp;
     private Request request;
     private long started;
@@ -96,7 +96,7 @@ final class ExploreNode {
         this.step = LEASE.nanos() / 4 * percent / 100;
         this.rules = rules;
         this.mistakes = mistakes;
-        this.protocol = new TableProtocol(rules, () -> runId(place, nextRun), listens ? () -> process : null);
+        this.protocol = new TableProtocol(rules, () -> runId(place, nextLife), listens ? () -> process : null);
         this.listens = listens;
     }
 
@@ -116,12 +116,12 @@ final class ExploreNode {
 
     Output on(Input input) {
         clock = input.clock;
-        nextRun = input.run;
+        nextLife = input.life;
         hungUp = false;
         request = null;
         started = 0;
         switch (input.kind) {
-            case BEGINS -> begin(input.run);
+            case BEGINS -> begin(input.life);
             case HEARS_OF_A_DEATH -> {
                 String dead = watched;
                 watched = null;
@@ -129,7 +129,7 @@ final class ExploreNode {
             }
             case TIME_PASSES_AFTER_THE_DEATH -> {
                 at += step();
-                children.removeIf(child -> at >= deadBy(child.run));
+                children.removeIf(child -> at >= deadBy(child.life));
             }
             case TIME_PASSES -> {
                 at += step();
@@ -169,10 +169,10 @@ final class ExploreNode {
     /** Beats are only compared for being equal here, and no dump is restored. */
     private static Request withoutLowestBeat(Request request) {
         if (request instanceof Request.Beat beat) {
-            return new Request.Beat(beat.run(), beat.incarnation(), 0, beat.freed());
+            return new Request.Beat(beat.life(), beat.incarnation(), 0, beat.freed());
         }
         return request instanceof Request.Take take
-                ? new Request.Take(take.run(), take.incarnation(), 0, take.keys())
+                ? new Request.Take(take.life(), take.incarnation(), 0, take.keys())
                 : request;
     }
 
@@ -182,16 +182,17 @@ final class ExploreNode {
                 flight = send.number();
                 request = withoutLowestBeat(send.request());
                 if (request instanceof Request.Take take && !mistakes.startsAfterTheReply()) {
-                    Child early = new Child(-1, take.run(), take.keys().get(KEY).next());
+                    Child early =
+                            new Child(-1, take.life(), take.keys().get(KEY).next());
                     children.add(early);
                     start(early);
                 }
             } else if (action instanceof Action.Disconnect) {
                 hungUp = true;
             } else if (action instanceof Action.Trust trusted) {
-                trust.put(trusted.run(), trusted.from());
+                trust.put(trusted.life(), trusted.from());
             } else if (action instanceof Action.Grant grant) {
-                Child child = new Child(grant.hold(), grant.run(), grant.token());
+                Child child = new Child(grant.hold(), grant.life(), grant.token());
                 child.runs = children.removeIf(early -> early.hold < 0 && early.token == child.token);
                 child.isTree = isTree(grant.claim());
                 children.add(child);
@@ -202,13 +203,13 @@ final class ExploreNode {
     }
 
     /** The end of the lease that a child of that run has. */
-    long deadBy(String run) {
-        Moment from = trust.get(run);
+    long deadBy(String life) {
+        Moment from = trust.get(life);
         return from == null ? 0 : from.deadBy(LEASE.nanos(), mistakes.countsWhatTheMachineSlept() ? leap : from.leap());
     }
 
     private void start(Child child) {
-        if (at >= deadBy(child.run) && mistakes.startsOnlyWhileTheLeaseLasts()) {
+        if (at >= deadBy(child.life) && mistakes.startsOnlyWhileTheLeaseLasts()) {
             stop(child);
             return;
         }
@@ -219,7 +220,7 @@ final class ExploreNode {
     /** Children are down when their lease ends, and not a moment sooner. */
     private void watch() {
         for (Child child : List.copyOf(children)) {
-            if (child.runs && (at >= deadBy(child.run) || child.isReleased)) {
+            if (child.runs && (at >= deadBy(child.life) || child.isReleased)) {
                 stop(child);
             }
         }

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * states of the world it occurs in.
  */
 final class ExploreTables {
-    /** The rows after a request, its reply, and whether it has inserted a run that was deleted. */
+    /** The rows after a request, its reply, and whether it has inserted a life that was deleted. */
     record Done(int rows, int reply, boolean enteredAgain) {}
 
     private record Statement(int rows, int server, int request, int begun, int beat) {}
@@ -48,7 +48,7 @@ final class ExploreTables {
     final Named<Reply> replies = new Named<>();
     final Named<State> rows = new Named<>();
     /** The table of nodes, as a take sees it that waits for a lock. */
-    final Named<Set<String>> runs = new Named<>();
+    final Named<Set<String>> lives = new Named<>();
 
     private final Map<Statement, Done> statements = new HashMap<>();
     private final Mistakes mistakes;
@@ -80,7 +80,7 @@ final class ExploreTables {
      * Executes a request.
      *
      * @param server how often a server has started
-     * @param begun the runs that a take sees and 1, or 0 if it sees the present ones
+     * @param begun the lives that a take sees and 1, or 0 if it sees the present ones
      * @param beat the next beat. Beats are only compared for being equal, so one that nobody remembers will do
      */
     Done execute(int state, int server, int request, int begun, int beat) {
@@ -92,7 +92,7 @@ final class ExploreTables {
         SimTables tables = tables(judge);
         tables.become(rows.get(statement.rows), statement.server);
         Request request = requests.get(statement.request);
-        Set<String> seen = statement.begun == 0 ? Set.copyOf(tables.runs()) : runs.get(statement.begun - 1);
+        Set<String> seen = statement.begun == 0 ? Set.copyOf(tables.lives()) : lives.get(statement.begun - 1);
         Reply reply = tables.execute(request, seen, 0);
         if (reply instanceof Reply.Keys keys && !listens) {
             reply = new Reply.Keys(keys.tokens()); // the holders decide about no key, and would multiply the states
@@ -100,8 +100,8 @@ final class ExploreTables {
         State after = tables.state();
         if (request instanceof Request.Beat beat && reply.equals(new Reply.Rows(1))) {
             Map<String, NodeRow> nodes = new HashMap<>(after.nodes());
-            NodeRow row = nodes.get(beat.run());
-            nodes.put(beat.run(), new NodeRow(row.run(), statement.beat, row.freed(), row.lease()));
+            NodeRow row = nodes.get(beat.life());
+            nodes.put(beat.life(), new NodeRow(row.life(), statement.beat, row.freed(), row.lease()));
             after = new State(0, nodes, after.keys(), after.settled(), after.deleted(), after.terms());
         }
         return new Done(rows.of(after), replies.of(reply), judge.violation().isPresent());
@@ -111,7 +111,7 @@ final class ExploreTables {
         return new SimTables(mistakes, returns, ExploreNode.LEASE.nanos(), judge);
     }
 
-    /** The same rows, which only remember those deleted runs. */
+    /** The same rows, which only remember those deleted lives. */
     int remember(int state, Predicate<String> deleted) {
         State all = rows.get(state);
         if (all.deleted().stream().allMatch(deleted)) {
@@ -121,8 +121,8 @@ final class ExploreTables {
         return rows.of(new State(0, all.nodes(), all.keys(), all.settled(), known, all.terms()));
     }
 
-    boolean hasRow(int state, String run) {
-        return rows.get(state).nodes().containsKey(run);
+    boolean hasRow(int state, String life) {
+        return rows.get(state).nodes().containsKey(life);
     }
 
     /** Whether nobody can see a request, even if it is executed much later. */
@@ -135,14 +135,14 @@ final class ExploreTables {
                 || request instanceof Request.ReadOwn;
     }
 
-    /** The run whose row a request depends on, or null if it may do something without one. */
+    /** The life whose row a request depends on, or null if it may do something without one. */
     static String dependsOn(Request request) {
         return request instanceof Request.Beat beat
-                ? beat.run()
+                ? beat.life()
                 : request instanceof Request.Fence fence
-                        ? fence.run()
+                        ? fence.life()
                         : request instanceof Request.Leave leave
-                                ? leave.run()
-                                : request instanceof Request.Release release ? release.run() : null;
+                                ? leave.life()
+                                : request instanceof Request.Release release ? release.life() : null;
     }
 }

@@ -486,15 +486,15 @@ final class ExploreWorld implements Search.World<int[]> {
     }
 
     private void replied(int node, int reply) {
-        int run = 0;
+        int life = 0;
         if (request(node) instanceof Request.Look) {
-            while (isMentioned(ExploreNode.runId(node, run), true)) {
-                run++;
+            while (isMentioned(ExploreNode.runId(node, life), true)) {
+                life++;
             }
             forget();
         }
         answered(node);
-        happens(node, new Input(Kind.REPLIED, clock(), tables.replies.get(reply), run));
+        happens(node, new Input(Kind.REPLIED, clock(), tables.replies.get(reply), life));
     }
 
     private void happens(int node, Kind kind) {
@@ -537,7 +537,7 @@ final class ExploreWorld implements Search.World<int[]> {
             s[at(node, PHASE)] = LATE;
             if (request(node) instanceof Request.Take) {
                 State present = tables.rows.get(s[ROWS]);
-                s[at(node, WITH)] = tables.runs.of(Set.copyOf(present.nodes().keySet())) + 1;
+                s[at(node, WITH)] = tables.lives.of(Set.copyOf(present.nodes().keySet())) + 1;
             }
         }
     }
@@ -565,7 +565,7 @@ final class ExploreWorld implements Search.World<int[]> {
     private int execute(int request, int begun) {
         int beat = 0;
         if (tables.requests.get(request) instanceof Request.Beat one) {
-            while (isMentioned(ExploreImage.beat(one.run(), beat), false)) {
+            while (isMentioned(ExploreImage.beat(one.life(), beat), false)) {
                 beat++;
             }
         }
@@ -584,7 +584,7 @@ final class ExploreWorld implements Search.World<int[]> {
         for (int node = 0; node < COUNT && !is; node++) {
             int with = s[at(node, WITH)];
             is = switch (s[at(node, PHASE)]) {
-                case LATE -> with != 0 && tables.runs.mentions(with - 1, name);
+                case LATE -> with != 0 && tables.lives.mentions(with - 1, name);
                 case ANSWERED -> tables.replies.mentions(with, name);
                 default -> false;
             };
@@ -592,21 +592,21 @@ final class ExploreWorld implements Search.World<int[]> {
         }
         for (int ghost = GHOSTS; ghost < s.length && s[ghost] != 0 && !is; ghost += 2) {
             int begun = s[ghost + 1];
-            is = tables.requests.mentions(s[ghost] - 1, name) || (begun != 0 && tables.runs.mentions(begun - 1, name));
+            is = tables.requests.mentions(s[ghost] - 1, name) || (begun != 0 && tables.lives.mentions(begun - 1, name));
         }
         return is;
     }
 
     /** Drops what makes no difference any more: deleted runs that nobody knows, and late requests for runs without a row. */
     private void forget() {
-        s[ROWS] = tables.remember(s[ROWS], run -> isMentioned(run, false));
+        s[ROWS] = tables.remember(s[ROWS], life -> isMentioned(life, false));
         if (s[STANDBY] != 0) {
             return;
         }
         int kept = GHOSTS;
         for (int ghost = GHOSTS; ghost < s.length && s[ghost] != 0; ghost += 2) {
-            String run = ExploreTables.dependsOn(tables.requests.get(s[ghost] - 1));
-            if (run == null || tables.hasRow(s[ROWS], run)) {
+            String life = ExploreTables.dependsOn(tables.requests.get(s[ghost] - 1));
+            if (life == null || tables.hasRow(s[ROWS], life)) {
                 s[kept] = s[ghost];
                 s[kept + 1] = s[ghost + 1];
                 kept += 2;

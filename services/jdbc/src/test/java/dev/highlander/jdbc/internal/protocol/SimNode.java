@@ -47,17 +47,17 @@ final class SimNode {
     private static final class Child {
         final long hold;
         final String key;
-        final String run;
+        final String life;
         final long token;
         boolean runs;
         boolean isOver;
         boolean isTree;
         boolean isUnguarded;
 
-        Child(long hold, String key, String run, long token) {
+        Child(long hold, String key, String life, long token) {
             this.hold = hold;
             this.key = key;
-            this.run = run;
+            this.life = life;
             this.token = token;
         }
     }
@@ -69,9 +69,9 @@ final class SimNode {
         this.wallOffset = wallOffset;
         this.keys = keys;
         this.kind = kind;
-        this.process = kind == Kind.DOES_NOT_LISTEN ? name : name + "#" + world.nextRun() + ".";
+        this.process = kind == Kind.DOES_NOT_LISTEN ? name : name + "#" + world.nextLife() + ".";
         this.protocol = new TableProtocol(
-                rules, () -> name + "/" + world.nextRun(), kind == Kind.DOES_NOT_LISTEN ? null : this::processes);
+                rules, () -> name + "/" + world.nextLife(), kind == Kind.DOES_NOT_LISTEN ? null : this::processes);
     }
 
     void start() {
@@ -169,7 +169,7 @@ final class SimNode {
             // A command whose guard is killed too would run for ever, with or without certificates. That is not
             // covered.
             long outlivesUntil = child.isTree ? Long.MAX_VALUE : child.isUnguarded ? 0 : guardEnds;
-            long ends = child.runs ? Math.min(outlivesUntil, trueTime(deadBy(child.run))) : 0;
+            long ends = child.runs ? Math.min(outlivesUntil, trueTime(deadBy(child.life))) : 0;
             if (ends > world.now()) {
                 world.at(ends, () -> world.judge().stops(child, child.key, world.now()));
             } else if (child.runs) {
@@ -207,15 +207,16 @@ final class SimNode {
             world.send(this, send.request(), reply -> on(new Event.Replied(send.number(), reply)));
             if (send.request() instanceof Request.Take take && !world.mistakes().startsAfterTheReply()) {
                 take.keys()
-                        .forEach((key, tokens) -> begin(new Child(-1 - tokens.next(), key, take.run(), tokens.next())));
+                        .forEach(
+                                (key, tokens) -> begin(new Child(-1 - tokens.next(), key, take.life(), tokens.next())));
             }
         } else if (action instanceof Action.Trust trusted) {
-            trust.put(trusted.run(), trusted.from());
+            trust.put(trusted.life(), trusted.from());
             children.values().stream().filter(child -> child.runs).forEach(this::runs);
         } else if (action instanceof Action.Grant grant) {
             String key = keys.get((int) (grant.claim() - 1) % keys.size());
             grant.previous().ifPresent(previous -> world.judge().follows(key, grant.token(), previous));
-            Child child = new Child(grant.hold(), key, grant.run(), grant.token());
+            Child child = new Child(grant.hold(), key, grant.life(), grant.token());
             child.isTree = grant.claim() > keys.size();
             children.put(grant.hold(), child);
             world.at(world.now() + world.startDelay(), () -> awake(() -> begin(child)));
@@ -232,14 +233,14 @@ final class SimNode {
         }
     }
 
-    private long deadBy(String run) {
-        Moment from = trust.get(run);
+    private long deadBy(String life) {
+        Moment from = trust.get(life);
         long leap = world.mistakes().countsWhatTheMachineSlept() ? slept : from == null ? 0 : from.leap();
         return from == null ? 0 : from.deadBy(world.lease(), leap);
     }
 
     private void begin(Child child) {
-        boolean lasts = now().at() < deadBy(child.run);
+        boolean lasts = now().at() < deadBy(child.life);
         if (child.isOver || child.isUnguarded || (!lasts && world.mistakes().startsOnlyWhileTheLeaseLasts())) {
             stop(child);
             return;
@@ -257,14 +258,14 @@ final class SimNode {
     /** From now until its lease ends, or somebody stops it. */
     private void runs(Child child) {
         world.judge().runs(child, child.key, name);
-        world.at(trueTime(deadBy(child.run)), () -> awake(this::watch));
+        world.at(trueTime(deadBy(child.life)), () -> awake(this::watch));
     }
 
     /** Children are down when their lease ends, and not a moment sooner. */
     private void watch() {
         long at = now().at();
         for (Child child : new ArrayList<>(children.values())) {
-            if (child.runs && at >= deadBy(child.run)) {
+            if (child.runs && at >= deadBy(child.life)) {
                 stop(child);
             }
         }
@@ -289,8 +290,8 @@ final class SimNode {
     }
 
     private void runAgain(Child child) {
-        if (now().at() < deadBy(child.run)) {
-            Child again = new Child(-1 - child.hold, child.key, child.run, child.token);
+        if (now().at() < deadBy(child.life)) {
+            Child again = new Child(-1 - child.hold, child.key, child.life, child.token);
             children.put(again.hold, again);
             again.runs = true;
             runs(again);

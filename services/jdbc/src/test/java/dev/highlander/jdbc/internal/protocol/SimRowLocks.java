@@ -29,7 +29,7 @@ final class SimRowLocks {
         } else if (request instanceof Request.Free free) {
             return free.keys().keySet();
         }
-        String run = ExploreTables.dependsOn(request);
-        return run == null ? Set.of() : Set.of(run);
+        String life = ExploreTables.dependsOn(request);
+        return life == null ? Set.of() : Set.of(life);
     }
 }

@@ -36,7 +36,7 @@ final class SimTables {
 
     record KeyRow(String holder, long token) {}
 
-    /** All rows since a commit, and the runs whose rows were deleted. */
+    /** All rows since a commit, and the lives whose rows were deleted. */
     record State(
             long committed,
             Map<String, NodeRow> nodes,
@@ -99,46 +99,46 @@ final class SimTables {
     }
 
     /** The rows of nodes as a statement sees them that begins now and then waits for a lock. */
-    Set<String> runs() {
+    Set<String> lives() {
         return state.nodes.keySet();
     }
 
-    Reply execute(Request request, Set<String> runsAtItsBegin, long now) {
+    Reply execute(Request request, Set<String> livesAtItsBegin, long now) {
         if (request instanceof Request.Look) {
             return new Reply.Looked(new Server(
                     incarnation(), state.settled, longestLease, returns && rules.knowsThatNamesComeBack(), false));
         } else if (request instanceof Request.Enter enter) {
-            if (state.deleted.contains(enter.run())) {
+            if (state.deleted.contains(enter.life())) {
                 judge.violated("a run that was deleted has its row again");
             }
-            put(now, new NodeRow(enter.run(), 0, 0, longestLease));
+            put(now, new NodeRow(enter.life(), 0, 0, longestLease));
             return new Reply.Rows(1);
         } else if (request instanceof Request.Beat beat) {
-            NodeRow row = state.nodes.get(beat.run());
+            NodeRow row = state.nodes.get(beat.life());
             if (row == null
                     || (row.beat() < beat.lowestBeat() && rules.beatComparesTheOwnBeat())
                     || (rules.beatNamesTheServer() && !beat.incarnation().equals(incarnation()))) {
                 return new Reply.Rows(0);
             }
-            put(now, new NodeRow(row.run(), row.beat() + 1, beat.freed(), row.lease()));
+            put(now, new NodeRow(row.life(), row.beat() + 1, beat.freed(), row.lease()));
             return new Reply.Rows(1);
         } else if (request instanceof Request.Poll) {
             return new Reply.Nodes(state.nodes.values().stream().toList(), texts.size());
         } else if (request instanceof Request.Fence fence) {
-            NodeRow row = state.nodes.get(fence.run());
+            NodeRow row = state.nodes.get(fence.life());
             boolean stands = row != null && (row.beat() == fence.beat() || !rules.fenceComparesTheBeat());
-            return stands ? delete(now, fence.run()) : new Reply.Rows(0);
+            return stands ? delete(now, fence.life()) : new Reply.Rows(0);
         } else if (request instanceof Request.Leave leave) {
-            return delete(now, leave.run());
+            return delete(now, leave.life());
         } else if (request instanceof Request.Find find) {
             return find(now, find);
         } else if (request instanceof Request.Take take) {
-            return take(now, take, runsAtItsBegin);
+            return take(now, take, livesAtItsBegin);
         } else if (request instanceof Request.Release release) {
             release.keys().forEach((key, token) -> {
                 KeyRow row = state.keys.get(key);
                 if (row != null
-                        && row.holder.equals(release.run())
+                        && row.holder.equals(release.life())
                         && (row.token == token || !rules.releaseComparesTheToken())) {
                     put(now, key, new KeyRow(NOBODY, row.token));
                 }
@@ -147,7 +147,7 @@ final class SimTables {
         } else if (request instanceof Request.Announce announce) {
             Map<String, TermRow> terms = new HashMap<>(state.terms);
             announce.keys()
-                    .forEach((key, token) -> terms.put(key, new TermRow(announce.run(), token, announce.processes())));
+                    .forEach((key, token) -> terms.put(key, new TermRow(announce.life(), token, announce.processes())));
             commit(new State(now, state.nodes, state.keys, state.settled, state.deleted, terms));
             return new Reply.Rows(1);
         } else if (request instanceof Request.ReadTerms read) {
@@ -155,9 +155,9 @@ final class SimTables {
         } else if (request instanceof Request.Free free) {
             return free(now, free);
         } else if (request instanceof Request.Count count) {
-            return new Reply.Rows(own(count.run()).size());
+            return new Reply.Rows(own(count.life()).size());
         } else if (request instanceof Request.ReadOwn own) {
-            return new Reply.Keys(own(own.run()));
+            return new Reply.Keys(own(own.life()));
         } else if (request instanceof Request.Say say) {
             say.texts().forEach((number, text) -> texts.add(new TextRow(say.sender(), number, text)));
             return new Reply.Rows(say.texts().size());
@@ -182,7 +182,7 @@ final class SimTables {
             KeyRow row = state.keys.get(key);
             if (term != null && row != null && !rules.announcementNamesItsTerm()) {
                 terms.put(key, new TermRow(row.holder, row.token, term.processes()));
-            } else if (term != null && new KeyRow(term.run(), term.token()).equals(row)) {
+            } else if (term != null && new KeyRow(term.life(), term.token()).equals(row)) {
                 terms.put(key, term);
             }
         }
@@ -191,12 +191,12 @@ final class SimTables {
 
     private Reply free(long now, Request.Free free) {
         if (!rules.certificateLeavesTheRun()) {
-            return delete(now, free.run());
+            return delete(now, free.life());
         }
         free.keys().forEach((key, token) -> {
             KeyRow row = state.keys.get(key);
             if (row != null
-                    && (row.holder.equals(free.run()) || !rules.freeComparesTheHolder())
+                    && (row.holder.equals(free.life()) || !rules.freeComparesTheHolder())
                     && (row.token == token || !rules.freeComparesTheToken())) {
                 certified += state.nodes.containsKey(row.holder) ? 1 : 0;
                 put(now, key, new KeyRow(NOBODY, row.token));
@@ -222,24 +222,24 @@ final class SimTables {
         return new Reply.Keys(free, holders);
     }
 
-    private Reply take(long now, Request.Take take, Set<String> runsAtItsBegin) {
+    private Reply take(long now, Request.Take take, Set<String> livesAtItsBegin) {
         Map<String, Long> taken = new TreeMap<>();
-        NodeRow own = state.nodes.get(take.run());
+        NodeRow own = state.nodes.get(take.life());
         boolean hasGoneBack = own != null && own.beat() < take.lowestBeat() && rules.takeComparesTheOwnBeat();
         for (Map.Entry<String, Tokens> each : take.keys().entrySet()) {
             KeyRow row = state.keys.get(each.getKey());
             if (row != null
                     && (row.token == each.getValue().seen() || !rules.takeComparesTheToken())
-                    && (!runsAtItsBegin.contains(row.holder) || !rules.takesOnlyFreeKeys())
-                    && runsAtItsBegin.contains(take.run())
+                    && (!livesAtItsBegin.contains(row.holder) || !rules.takesOnlyFreeKeys())
+                    && livesAtItsBegin.contains(take.life())
                     && !hasGoneBack
                     && (take.incarnation().equals(incarnation()) || !rules.takeNamesTheServer())) {
-                put(now, each.getKey(), new KeyRow(take.run(), each.getValue().next()));
+                put(now, each.getKey(), new KeyRow(take.life(), each.getValue().next()));
                 taken.put(each.getKey(), each.getValue().next());
             }
         }
         if (!taken.isEmpty()) { // then the node reads which keys it has, and sees those of an earlier take too
-            own(take.run()).forEach((key, token) -> {
+            own(take.life()).forEach((key, token) -> {
                 if (take.keys().containsKey(key) && take.keys().get(key).next() == token) {
                     taken.put(key, token);
                 }
@@ -248,10 +248,10 @@ final class SimTables {
         return new Reply.Keys(taken);
     }
 
-    private Map<String, Long> own(String run) {
+    private Map<String, Long> own(String life) {
         Map<String, Long> own = new TreeMap<>();
         state.keys.forEach((key, row) -> {
-            if (row.holder.equals(run)) {
+            if (row.holder.equals(life)) {
                 own.put(key, row.token);
             }
         });
@@ -260,7 +260,7 @@ final class SimTables {
 
     private void put(long now, NodeRow row) {
         Map<String, NodeRow> nodes = new HashMap<>(state.nodes);
-        nodes.put(row.run(), row);
+        nodes.put(row.life(), row);
         commit(new State(now, nodes, state.keys, state.settled, state.deleted, state.terms));
     }
 
@@ -270,14 +270,14 @@ final class SimTables {
         commit(new State(now, state.nodes, keys, state.settled, state.deleted, state.terms));
     }
 
-    private Reply delete(long now, String run) {
-        if (!state.nodes.containsKey(run)) {
+    private Reply delete(long now, String life) {
+        if (!state.nodes.containsKey(life)) {
             return new Reply.Rows(0);
         }
         Map<String, NodeRow> nodes = new HashMap<>(state.nodes);
-        nodes.remove(run);
+        nodes.remove(life);
         Set<String> deleted = new HashSet<>(state.deleted);
-        deleted.add(run);
+        deleted.add(life);
         commit(new State(now, nodes, state.keys, state.settled, deleted, state.terms));
         return new Reply.Rows(1);
     }

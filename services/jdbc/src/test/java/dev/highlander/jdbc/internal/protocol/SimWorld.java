@@ -155,7 +155,7 @@ final class SimWorld {
             begin(place);
         } else if (which < 0.45) {
             List<String> rows = Stream.concat(
-                            keys.stream(), tables.runs().stream().sorted())
+                            keys.stream(), tables.lives().stream().sorted())
                     .toList();
             String row = rows.get(random.nextInt(rows.size()));
             locks.lock(Set.of(row), now() + length);
@@ -231,7 +231,7 @@ final class SimWorld {
             }
         };
         at(now() + trip(Slow.REQUESTS), () -> {
-            Set<String> runs = tables.runs();
+            Set<String> runs = tables.lives();
             boolean isSlow = !calm && chance(0.1 * trouble);
             at(
                     now() + (isSlow ? (long) (random.nextDouble() * 2 * L) : 0),
@@ -302,7 +302,7 @@ final class SimWorld {
         return (long) (random.nextDouble() * (chance(0.5) ? L : 20 * L));
     }
 
-    int nextRun() {
+    int nextLife() {
         return ++lastRun;
     }
 

@@ -50,7 +50,7 @@ final class TableProtocolTest {
             }
             Reply reply = send.request() instanceof Request.Recall || send.request() instanceof Request.Load
                     ? NOTES
-                    : tables.execute(send.request(), Set.copyOf(tables.runs()), now);
+                    : tables.execute(send.request(), Set.copyOf(tables.lives()), now);
             on(new Event.Replied(send.number(), lost.test(send.request()) ? failure : reply));
         }
     }
@@ -264,7 +264,7 @@ final class TableProtocolTest {
     }
 
     private void other(Request request) {
-        tables.execute(request, Set.copyOf(tables.runs()), now);
+        tables.execute(request, Set.copyOf(tables.lives()), now);
     }
 
     private void passWhileOtherLives(int seconds) {
@@ -386,7 +386,7 @@ final class TableProtocolTest {
                     .findFirst()
                     .orElseThrow();
             now += SECOND / 10;
-            Reply reply = tables.execute(send.request(), Set.copyOf(tables.runs()), now);
+            Reply reply = tables.execute(send.request(), Set.copyOf(tables.lives()), now);
             List<Action> before = protocol.on(new Event.Ask(new Request.Ask(++question, "a")), new Moment(now, 0, 0));
             assertThat(before).isEmpty();
             next = protocol.on(new Event.Replied(send.number(), reply), new Moment(now, 0, 0));
@@ -424,7 +424,7 @@ final class TableProtocolTest {
                 boolean isLoad = send.request() instanceof Request.Load;
                 now += isLoad ? Lease.DEFAULT.margin() : 0;
                 Reply reply =
-                        isLoad ? new Reply.Refused() : tables.execute(send.request(), Set.copyOf(tables.runs()), now);
+                        isLoad ? new Reply.Refused() : tables.execute(send.request(), Set.copyOf(tables.lives()), now);
                 next.addAll(protocol.on(new Event.Replied(send.number(), reply), new Moment(now, 0, 0)));
             }
             send = null;

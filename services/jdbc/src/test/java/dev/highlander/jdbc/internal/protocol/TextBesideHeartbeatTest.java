@@ -35,7 +35,7 @@ final class TextBesideHeartbeatTest {
             sent.addAll(say.texts().values());
             return new Reply.Rows(say.texts().size());
         }
-        return tables.execute(request, Set.copyOf(tables.runs()), now);
+        return tables.execute(request, Set.copyOf(tables.lives()), now);
     }
 
     /** Each reply takes a moment, in which {@code meanwhile} happens. */

@@ -22,7 +22,7 @@ final class UndoneQuestionTest {
     private void on(Event event) {
         for (Action action : protocol.on(event, new Moment(now, 0, now / 1000))) {
             if (action instanceof Action.Send send) {
-                Reply reply = tables.execute(send.request(), Set.copyOf(tables.runs()), now);
+                Reply reply = tables.execute(send.request(), Set.copyOf(tables.lives()), now);
                 boolean undone = send.request() instanceof Request.Ask && ++asked == 1;
                 on(new Event.Replied(send.number(), undone ? new Reply.Undone() : reply));
             } else if (action instanceof Action.Answer) {

@@ -39,7 +39,7 @@ final class WithdrawnDuringTakeTest {
                         on(duringTake);
                     }
                     on(new Event.Replied(
-                            send.number(), tables.execute(send.request(), Set.copyOf(tables.runs()), now)));
+                            send.number(), tables.execute(send.request(), Set.copyOf(tables.lives()), now)));
                 }
             }
         }

@@ -31,7 +31,7 @@ final class LockRequests {
     private final String check;
     private final String announcedCheck;
     private final int nodesLock;
-    private final BeatRoom beatRoom;
+    private final NotifyCapacity beatRoom;
     private final @Nullable LedgerRequests ledger;
     private final Set<LockId> held = new HashSet<>();
     /**
@@ -76,7 +76,7 @@ final class LockRequests {
         this.check = Sql.beat(ofLedger, settings.synchronous() ? Sql.SYNCHRONOUSLY : "");
         this.announcedCheck = Sql.beat(ofLedger, Sql.SAYING);
         this.nodesLock = Channels.nodes(settings.namespace());
-        this.beatRoom = new BeatRoom(connection, settings);
+        this.beatRoom = new NotifyCapacity(connection, settings);
         this.ledger = ledger;
     }
 

@@ -121,7 +121,7 @@ public final class Sql {
     static final String TAKE_SPARE = "select pg_try_advisory_lock_shared(?::bigint)";
     static final String GIVE_SPARE_BACK = "select pg_advisory_unlock_shared(?::bigint)";
 
-    /** Matches the spare locks of {@link BeatRoom}. No other lock of a session is shared and has a single number. */
+    /** Matches the spare locks of {@link NotifyCapacity}. No other lock of a session is shared and has a single number. */
     private static final String SPARE = "l.mode = 'ShareLock' and l.objsubid = 1";
 
     /**

@@ -7,12 +7,12 @@ import dev.highlander.store.spi.Item;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** An order of the {@link RecordProtocol} to its runner. */
+/** An order of the {@link StoreProtocol} to its runner. */
 public sealed interface Action {
     /** End any earlier view, and follow the store anew. Pass {@code view} with its events. */
     record Follow(long view) implements Action {}
 
-    /** A request that {@link RecordProtocol#replied} or {@link RecordProtocol#failed} answers, exactly once. */
+    /** A request that {@link StoreProtocol#replied} or {@link StoreProtocol#failed} answers, exactly once. */
     sealed interface Write extends Action {
         String name();
     }
@@ -45,7 +45,7 @@ public sealed interface Action {
     /** A view has shown the heartbeat that was sent at {@code sent}. This precedes the extensions that follow from it. */
     record Confirmed(Moment sent) implements Action {}
 
-    /** Watch the processes of these announcements, and no others. Report their deaths to {@link RecordProtocol#certified}. */
+    /** Watch the processes of these announcements, and no others. Report their deaths to {@link StoreProtocol#certified}. */
     record Watch(Set<String> announcements) implements Action {}
 
     /** This node has waited in full for a key whose holder fell silent. */

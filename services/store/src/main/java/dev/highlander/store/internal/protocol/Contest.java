@@ -31,15 +31,15 @@ final class Contest {
     static final class Tenure {
         final long id;
         final long claim;
-        final Run run;
+        final Life life;
         final long token;
         Moment from;
         boolean isLost;
 
-        Tenure(long id, long claim, Run run, long token, Moment from) {
+        Tenure(long id, long claim, Life life, long token, Moment from) {
             this.id = id;
             this.claim = claim;
-            this.run = run;
+            this.life = life;
             this.token = token;
             this.from = from;
         }

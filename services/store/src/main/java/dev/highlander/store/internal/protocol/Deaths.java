@@ -10,14 +10,14 @@ import java.util.Set;
  * <p>This class is not final, so that tests can drop each rule.
  */
 class Deaths {
-    private final Orders orders;
+    private final StepActions actions;
     private final Set<Long> mortalClaims = new HashSet<>();
     private final Set<String> dead = new HashSet<>();
     private final Set<String> watched = new HashSet<>();
     private String own = "";
 
-    Deaths(Orders orders) {
-        this.orders = orders;
+    Deaths(StepActions actions) {
+        this.actions = actions;
     }
 
     void claim(long claim, boolean diesWithProcess) {
@@ -58,7 +58,7 @@ class Deaths {
             watched.clear();
             watched.addAll(wanted);
             dead.retainAll(wanted);
-            orders.add(new Action.Watch(Set.copyOf(wanted)));
+            actions.add(new Action.Watch(Set.copyOf(wanted)));
         }
     }
 
@@ -68,7 +68,7 @@ class Deaths {
         }
     }
 
-    /** Whether the child of the term in {@code key} is down. This says nothing about the other keys of its run. */
+    /** Whether the child of the term in {@code key} is down. This says nothing about the other keys of its life. */
     boolean hasEnded(Reading key) {
         return dead.contains(announced(key));
     }

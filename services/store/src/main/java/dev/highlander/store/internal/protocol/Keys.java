@@ -23,10 +23,10 @@ class Keys {
     /** Another elector's own lease is obeyed up to this length. */
     private static final long LONGEST_FOREIGN_SECONDS = 86_400;
 
-    private final RecordRules rules;
+    private final StoreRules rules;
     private final View view;
-    private final Drafts drafts;
-    private final Orders orders;
+    private final WriteFactory writes;
+    private final StepActions actions;
     private final Deaths deaths;
 
     /** In an order that differs by node, so that nodes seldom race for the same key. */
@@ -36,11 +36,11 @@ class Keys {
     private final Map<Long, Contest> byHold = new HashMap<>();
     private long lastHold;
 
-    Keys(RecordRules rules, Identity identity, View view, Drafts drafts, Orders orders, Deaths deaths) {
+    Keys(StoreRules rules, Identity identity, View view, WriteFactory writes, StepActions actions, Deaths deaths) {
         this.rules = rules;
         this.view = view;
-        this.drafts = drafts;
-        this.orders = orders;
+        this.writes = writes;
+        this.actions = actions;
         this.deaths = deaths;
         int salt = 2 * identity.node().hashCode() * 0x9E3779B9 + 1;
         this.contests = new TreeMap<>(
@@ -70,7 +70,7 @@ class Keys {
         Contest contest = byHold.remove(hold);
         if (contest != null) {
             Tenure held = Objects.requireNonNull(contest.held);
-            held.run.holds--;
+            held.life.holds--;
             contest.held = null;
             contest.notStarted = neverRan ? held.token : 0;
             contest.leftUntil = now + rules.turn();
@@ -84,8 +84,8 @@ class Keys {
         return !byHold.isEmpty();
     }
 
-    boolean wantsAnyOf(String run) {
-        return view.keysOf(run).stream().anyMatch(contests::containsKey);
+    boolean wantsAnyOf(String life) {
+        return view.keysOf(life).stream().anyMatch(contests::containsKey);
     }
 
     void loseAll(Loss why) {
@@ -95,12 +95,12 @@ class Keys {
     private void lose(@Nullable Tenure held, Loss why) {
         if (held != null && !held.isLost) {
             held.isLost = true;
-            orders.add(new Action.Lose(held.id, why));
+            actions.add(new Action.Lose(held.id, why));
         }
     }
 
-    /** Extends each hold that the view shows, and loses the others. The view must show {@code run} as alive. */
-    void check(Run run, Moment now) {
+    /** Extends each hold that the view shows, and loses the others. The view must show {@code life} as alive. */
+    void check(Life life, Moment now) {
         for (Contest contest : contests.values()) {
             Tenure held = contest.held;
             if (held == null || held.isLost) {
@@ -111,10 +111,10 @@ class Keys {
                 lose(held, Loss.REVOKED);
                 continue;
             }
-            Moment from = trustFrom(contest, key, run, now);
+            Moment from = trustFrom(contest, key, life, now);
             if (from != null && from.at() > held.from.at()) {
                 held.from = from;
-                orders.add(new Action.Extend(held.id, from));
+                actions.add(new Action.Extend(held.id, from));
             }
             if (contest.isShared && key != null) {
                 renew(key, now);
@@ -123,31 +123,31 @@ class Keys {
     }
 
     boolean shows(@Nullable Reading key, Tenure held) {
-        return key != null && key.run().equals(held.run.name) && key.token() == held.token;
+        return key != null && key.life().equals(held.life.name) && key.token() == held.token;
     }
 
     /** Another elector looks only at the key, so trust in a shared key counts from the older of both writes. */
     @Nullable
-    Moment trustFrom(Contest contest, @Nullable Reading key, Run run, Moment now) {
-        Moment beat = run.confirmed;
+    Moment trustFrom(Contest contest, @Nullable Reading key, Life life, Moment now) {
+        Moment beat = life.confirmed;
         if (!contest.isShared || beat == null || key == null) {
             return beat;
         }
-        Moment renewed = drafts.sent(key);
+        Moment renewed = writes.sent(key);
         return renewed == null ? null : renewed.at() < beat.at() ? rules.trustFrom(renewed, now) : beat;
     }
 
     /** A renewal is as urgent as a heartbeat, so it waits for no other write. */
     private void renew(Reading key, Moment now) {
-        Moment renewed = drafts.sent(key);
+        Moment renewed = writes.sent(key);
         long due = renewed == null ? 0 : renewed.at() + rules.lease().heartbeat();
-        if (orders.hasCome(due, now.at()) && orders.mayRepeat(key.name(), key, now.at())) {
-            orders.write(drafts.renewal(key, now), key);
+        if (actions.hasCome(due, now.at()) && actions.mayRepeat(key.name(), key, now.at())) {
+            actions.write(writes.renewal(key, now), key);
         }
     }
 
-    /** Grants the keys that this run has taken, and takes those that it may. */
-    void pursue(Run run, Moment now) {
+    /** Grants the keys that this life has taken, and takes those that it may. */
+    void pursue(Life life, Moment now) {
         Set<String> announcements = new HashSet<>();
         for (Contest contest : contests.values()) {
             if (contest.held != null || contest.claims.isEmpty()) {
@@ -155,37 +155,37 @@ class Keys {
             }
             Reading key = view.get(contest.name);
             if (key == null) {
-                if (orders.mayWrite(contest.name, null, now.at())) {
-                    orders.write(drafts.newKey(contest, now), null);
+                if (actions.mayWrite(contest.name, null, now.at())) {
+                    actions.write(writes.newKey(contest, now), null);
                 }
-            } else if (key.run().equals(run.name)) {
-                grant(contest, key, run, now);
+            } else if (key.life().equals(life.name)) {
+                grant(contest, key, life, now);
             } else {
                 announcements.add(deaths.announced(key));
                 if (mayTake(contest, key, now)
-                        && orders.hasCome(contest.leftUntil, now.at())
-                        && orders.mayWrite(contest.name, key, now.at())) {
-                    take(contest, key, run, now);
+                        && actions.hasCome(contest.leftUntil, now.at())
+                        && actions.mayWrite(contest.name, key, now.at())) {
+                    take(contest, key, life, now);
                 }
             }
         }
         deaths.watch(announcements);
     }
 
-    private void grant(Contest contest, Reading key, Run run, Moment now) {
-        Moment from = trustFrom(contest, key, run, now);
+    private void grant(Contest contest, Reading key, Life life, Moment now) {
+        Moment from = trustFrom(contest, key, life, now);
         if (from == null || !isGrantable(contest, key)) {
             return;
         }
-        Tenure held = new Tenure(++lastHold, contest.claims.element(), run, key.token(), from);
-        run.holds++;
+        Tenure held = new Tenure(++lastHold, contest.claims.element(), life, key.token(), from);
+        life.holds++;
         contest.held = held;
         contest.firstTaken = 0;
         contest.lastGranted = key.token();
         contest.wasUnsealed = false;
         byHold.put(held.id, contest);
         OptionalLong previous = key.previous() == 0 ? OptionalLong.empty() : OptionalLong.of(key.previous());
-        orders.add(new Action.Grant(held.claim, held.id, held.token, previous, from));
+        actions.add(new Action.Grant(held.claim, held.id, held.token, previous, from));
     }
 
     private boolean isGrantable(Contest contest, Reading key) {
@@ -207,12 +207,12 @@ class Keys {
         if (!key.isSealed()) {
             return standsStill(contest, key, now.at());
         }
-        if (key.run().isEmpty()) {
+        if (key.life().isEmpty()) {
             return true;
         }
-        Reading holder = view.get(key.run());
-        if (holder == null && orders.mayWrite(key.run(), null, now.at())) {
-            orders.write(drafts.standIn(key, now), null);
+        Reading holder = view.get(key.life());
+        if (holder == null && actions.mayWrite(key.life(), null, now.at())) {
+            actions.write(writes.standIn(key, now), null);
         }
         return holder != null && holder.isOver();
     }
@@ -223,47 +223,47 @@ class Keys {
         long until = key.seenAt() + rules.stillAfter(Math.max(Math.max(view.longestLease(), key.lease()), foreign));
         if (!contest.wasUnsealed && until > now) {
             contest.wasUnsealed = true;
-            orders.add(new Action.Unsealed(contest.key, until));
+            actions.add(new Action.Unsealed(contest.key, until));
         }
-        return orders.hasCome(until, now);
+        return actions.hasCome(until, now);
     }
 
-    private void take(Contest contest, Reading key, Run run, Moment now) {
+    private void take(Contest contest, Reading key, Life life, Moment now) {
         long token = rules.nextToken(key.token(), Math.max(contest.lastGranted, contest.firstTaken), now);
-        long previous = !key.isSealed() ? 0 : key.run().isEmpty() ? key.previous() : key.token();
+        long previous = !key.isSealed() ? 0 : key.life().isEmpty() ? key.previous() : key.token();
         contest.firstTaken = contest.firstTaken == 0 ? token : contest.firstTaken;
         String announcement = deaths.announcement(contest.claims.element());
-        orders.write(drafts.take(key, contest, run, token, previous, announcement, now), key);
+        actions.write(writes.take(key, contest, life, token, previous, announcement, now), key);
     }
 
-    /** Frees the keys that the view shows as this run's, and that it does not use. That covers takes whose reply was lost. */
-    void release(Run run, Moment now) {
-        for (String name : view.keysOf(run.name)) {
+    /** Frees the keys that the view shows as this life's, and that it does not use. That covers takes whose reply was lost. */
+    void release(Life life, Moment now) {
+        for (String name : view.keysOf(life.name)) {
             Contest contest = contests.get(name);
             Reading key = Objects.requireNonNull(view.get(name));
-            if (mayRelease(contest, key, run, now) && orders.mayWrite(name, key, now.at())) {
+            if (mayRelease(contest, key, life, now) && actions.mayWrite(name, key, now.at())) {
                 boolean neverRan = contest != null && (isUnused(contest, key) || key.token() == contest.notStarted);
                 if (contest != null) {
                     // The write may be carried out at any later time, so this token must never be granted.
                     contest.lastGranted = Math.max(contest.lastGranted, key.token());
                     contest.firstTaken = 0;
                 }
-                orders.write(drafts.release(key, neverRan ? key.previous() : key.token(), now), key);
+                actions.write(writes.release(key, neverRan ? key.previous() : key.token(), now), key);
             }
         }
     }
 
-    boolean mayRelease(@Nullable Contest contest, Reading key, Run run, Moment now) {
+    boolean mayRelease(@Nullable Contest contest, Reading key, Life life, Moment now) {
         return contest == null
-                || (contest.held == null && (!isGrantable(contest, key) || trustFrom(contest, key, run, now) == null));
+                || (contest.held == null && (!isGrantable(contest, key) || trustFrom(contest, key, life, now) == null));
     }
 
     /** Forgets the keys that this node neither wants nor has. */
-    void tidy(Run run) {
+    void tidy(Life life) {
         contests.values()
                 .removeIf(contest -> contest.held == null
                         && contest.claims.isEmpty()
-                        && !orders.isWriting(contest.name)
-                        && !view.keysOf(run.name).contains(contest.name));
+                        && !actions.isWriting(contest.name)
+                        && !view.keysOf(life.name).contains(contest.name));
     }
 }

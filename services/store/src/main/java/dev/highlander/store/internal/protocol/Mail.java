@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The texts between nodes. They travel in the record of their sender's run: the number of the first text, and then one text a line. A text
+ * The texts between nodes. They travel in the record of their sender's life: the number of the first text, and then one text a line. A text
  * stays there for a while, because a view may skip versions.
  */
 final class Mail {
@@ -58,7 +58,7 @@ final class Mail {
         writtenUntil = nextNumber;
     }
 
-    /** Drops the texts of a run that has ended. Texts are hints, and an old one could mislead. */
+    /** Drops the texts of a life that has ended. Texts are hints, and an old one could mislead. */
     void clear() {
         waiting.clear();
         posted.clear();
@@ -66,19 +66,19 @@ final class Mail {
         written();
     }
 
-    /** Returns those texts in the record of a run that were not returned before. */
-    List<String> hear(String run, String said) {
+    /** Returns those texts in the record of a life that were not returned before. */
+    List<String> hear(String life, String said) {
         List<String> lines = List.of(said.split("\n", -1));
         if (lines.size() < 2 || !lines.get(0).matches("\\d{1,15}")) {
             return List.of();
         }
         long first = Long.parseLong(lines.get(0));
-        long known = Math.max(0, heardUntil.getOrDefault(run, 0L) - first);
-        heardUntil.merge(run, first + lines.size() - 1, Math::max);
+        long known = Math.max(0, heardUntil.getOrDefault(life, 0L) - first);
+        heardUntil.merge(life, first + lines.size() - 1, Math::max);
         return lines.stream().skip(1 + known).toList();
     }
 
-    void forgetRuns(Predicate<String> isGone) {
+    void forgetLives(Predicate<String> isGone) {
         heardUntil.keySet().removeIf(isGone);
     }
 }

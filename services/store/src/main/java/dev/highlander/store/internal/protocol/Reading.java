@@ -5,16 +5,16 @@ import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
 
 /**
- * The record of a run or a key, as the protocol reads it. Anybody may have edited it, so only a sealed record proves anything.
+ * The record of a life or a key, as the protocol reads it. Anybody may have edited it, so only a sealed record proves anything.
  *
  * @param isSealed whether a node has written exactly this content to this very record
  * @param seenAt when a view first showed this version, in nanoseconds
  */
 public record Reading(Item item, boolean isSealed, long seenAt) {
     // The names of facts are part of the format.
-    /** Of a key: the id of the run that holds it; absent if it is free. */
-    static final String RUN = "run";
-    /** Of a run, or of a key's holder, in milliseconds. */
+    /** Of a key: the id of the life that holds it; absent if it is free. */
+    static final String LIFE = "run";
+    /** Of a life, or of a key's holder, in milliseconds. */
     static final String LEASE = "lease";
 
     static final String TOKEN = "token";
@@ -22,11 +22,11 @@ public record Reading(Item item, boolean isSealed, long seenAt) {
     static final String PREVIOUS = "previous";
     /** Of a key: names the processes that its holder's child can't outlive; absent if it can. */
     static final String ANNOUNCEMENT = "announcement";
-    /** Of a run: all its children are down, and it starts none. */
+    /** Of a life: all its children are down, and it starts none. */
     static final String OVER = "over";
 
     static final String SEAL = "seal";
-    /** Of a run: its latest texts. */
+    /** Of a life: its latest texts. */
     static final String SAID = "said";
 
     static final String VISITOR = "visitor";
@@ -45,10 +45,10 @@ public record Reading(Item item, boolean isSealed, long seenAt) {
         return item.content();
     }
 
-    /** The name of the run that holds this key; empty if it is free or unsealed. */
-    public String run() {
-        String id = content().fact(RUN);
-        return isSealed && !id.isEmpty() ? RecordNames.ofRun(id) : "";
+    /** The name of the life that holds this key; empty if it is free or unsealed. */
+    public String life() {
+        String id = content().fact(LIFE);
+        return isSealed && !id.isEmpty() ? RecordNames.ofLife(id) : "";
     }
 
     public boolean isOver() {

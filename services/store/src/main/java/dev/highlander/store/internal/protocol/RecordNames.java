@@ -10,7 +10,7 @@ import java.util.Locale;
 
 /** The names of records. They must never change: nodes that use different names for one key run two copies. */
 public final class RecordNames {
-    private static final String RUN = "highlander-run-";
+    private static final String LIFE = "highlander-run-";
     private static final int LONGEST_TEXT = 40;
 
     private RecordNames() {}
@@ -23,12 +23,12 @@ public final class RecordNames {
         return "highlander-key-" + text + hash((normal instanceof Key.Named ? namespace.name() : "") + '\0' + normal);
     }
 
-    public static String ofRun(String id) {
-        return RUN + id;
+    public static String ofLife(String id) {
+        return LIFE + id;
     }
 
-    public static boolean isRun(String name) {
-        return name.startsWith(RUN);
+    public static boolean isLife(String name) {
+        return name.startsWith(LIFE);
     }
 
     /** Returns 32 hexadecimal digits of SHA-256. */

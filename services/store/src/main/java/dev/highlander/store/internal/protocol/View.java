@@ -11,21 +11,21 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The runs and keys of the store as they were at one moment, and how long each version has been known. */
+/** The lives and keys of the store as they were at one moment, and how long each version has been known. */
 final class View {
-    private final RecordRules rules;
-    private final Map<String, Reading> runs = new LinkedHashMap<>();
+    private final StoreRules rules;
+    private final Map<String, Reading> lives = new LinkedHashMap<>();
     private final Map<String, Reading> keys = new HashMap<>();
-    private final Map<String, Set<String>> keysOfRun = new HashMap<>();
+    private final Map<String, Set<String>> keysOfLife = new HashMap<>();
     private long longestLease;
 
-    View(RecordRules rules) {
+    View(StoreRules rules) {
         this.rules = rules;
         this.longestLease = rules.lease().nanos();
     }
 
     void all(List<Item> items, long now) {
-        Set<String> gone = new HashSet<>(runs.keySet());
+        Set<String> gone = new HashSet<>(lives.keySet());
         gone.addAll(keys.keySet());
         items.forEach(item -> gone.remove(item.name()));
         changed(items, gone, now);
@@ -49,41 +49,42 @@ final class View {
     }
 
     private void add(Reading reading) {
-        boolean isRun = RecordNames.isRun(reading.name());
-        (isRun ? runs : keys).put(reading.name(), reading);
-        if (!isRun && !reading.run().isEmpty()) {
-            keysOfRun
-                    .computeIfAbsent(reading.run(), any -> new LinkedHashSet<>())
+        boolean isLife = RecordNames.isLife(reading.name());
+        (isLife ? lives : keys).put(reading.name(), reading);
+        if (!isLife && !reading.life().isEmpty()) {
+            keysOfLife
+                    .computeIfAbsent(reading.life(), any -> new LinkedHashSet<>())
                     .add(reading.name());
         }
-        if (isRun && !reading.isVisitor() && !reading.isOver()) {
+        if (isLife && !reading.isVisitor() && !reading.isOver()) {
             longestLease = Math.max(longestLease, reading.lease());
         }
     }
 
     private void remove(String name) {
-        runs.remove(name);
+        lives.remove(name);
         Reading key = keys.remove(name);
         if (key != null) {
-            keysOfRun.computeIfPresent(key.run(), (run, names) -> names.remove(name) && names.isEmpty() ? null : names);
+            keysOfLife.computeIfPresent(
+                    key.life(), (life, names) -> names.remove(name) && names.isEmpty() ? null : names);
         }
     }
 
     @Nullable
     Reading get(String name) {
-        return (RecordNames.isRun(name) ? runs : keys).get(name);
+        return (RecordNames.isLife(name) ? lives : keys).get(name);
     }
 
-    Collection<Reading> runs() {
-        return runs.values();
+    Collection<Reading> lives() {
+        return lives.values();
     }
 
-    /** The names of the keys that are sealed to a run. */
-    Set<String> keysOf(String run) {
-        return keysOfRun.getOrDefault(run, Set.of());
+    /** The names of the keys that are sealed to a life. */
+    Set<String> keysOf(String life) {
+        return keysOfLife.getOrDefault(life, Set.of());
     }
 
-    /** The longest lease of this node and of all runs that it has seen. A record without a seal may belong to any of them. */
+    /** The longest lease of this node and of all lives that it has seen. A record without a seal may belong to any of them. */
     long longestLease() {
         return longestLease;
     }

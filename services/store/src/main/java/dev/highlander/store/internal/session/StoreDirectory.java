@@ -7,7 +7,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.store.internal.protocol.Reading;
 import dev.highlander.store.internal.protocol.RecordNames;
-import dev.highlander.store.internal.protocol.RecordRules;
+import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.spi.Item;
 import dev.highlander.time.Time;
 import java.time.Instant;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * another one arrives. No lock depends on this.
  */
 public final class StoreDirectory implements KeyDirectory {
-    private static final RecordRules RULES = new RecordRules(Lease.DEFAULT);
+    private static final StoreRules RULES = new StoreRules(Lease.DEFAULT);
     private static final long POLL_MILLIS = 200;
 
     private final Supplier<List<Item>> lists;
@@ -41,13 +41,13 @@ public final class StoreDirectory implements KeyDirectory {
         this.time = time;
     }
 
-    /** Returns the holder of a key. {@code run} is the record of the run that the key names, or null if that is missing. */
-    static Optional<Holder> holder(Reading key, @Nullable Reading run) {
-        if (run != null && run.isOver()) {
+    /** Returns the holder of a key. {@code life} is the record of the life that the key names, or null if that is missing. */
+    static Optional<Holder> holder(Reading key, @Nullable Reading life) {
+        if (life != null && life.isOver()) {
             return Optional.empty();
         }
         Optional<Instant> since = Optional.of(Instant.ofEpochMilli(key.content().since() / 1000));
-        if (!key.run().isEmpty()) {
+        if (!key.life().isEmpty()) {
             return Optional.of(new Holder(key.node(), Optional.empty(), OptionalLong.of(key.token()), since));
         }
         return Optional.empty();
@@ -87,16 +87,16 @@ public final class StoreDirectory implements KeyDirectory {
         List<Entry> entries = new ArrayList<>();
         for (Reading record : all.values()) {
             Key key = keyOf(record).orElse(null);
-            Reading run = all.get(record.run());
-            Optional<Holder> holder = holder(record, run);
+            Reading life = all.get(record.life());
+            Optional<Holder> holder = holder(record, life);
             if (key == null || holder.isEmpty()) {
                 continue;
             }
-            Reading before = first.get(record.run());
-            if (run != null
-                    && (isRecent(run)
+            Reading before = first.get(record.life());
+            if (life != null
+                    && (isRecent(life)
                             || before == null
-                            || !before.item().version().equals(run.item().version()))) {
+                            || !before.item().version().equals(life.item().version()))) {
                 entries.add(Entry.held(key, holder.get()));
             } else if (waited < RULES.stillAfter(record.lease())) {
                 entries.add(new Entry(key, State.SILENT, holder, Optional.empty()));
@@ -105,12 +105,12 @@ public final class StoreDirectory implements KeyDirectory {
         return entries;
     }
 
-    private boolean isRecent(Reading run) {
-        long ageMillis = time.instant().toEpochMilli() - run.content().written() / 1000;
-        return !run.node().isEmpty() && Math.abs(ageMillis) < run.lease() / 2_000_000;
+    private boolean isRecent(Reading life) {
+        long ageMillis = time.instant().toEpochMilli() - life.content().written() / 1000;
+        return !life.node().isEmpty() && Math.abs(ageMillis) < life.lease() / 2_000_000;
     }
 
-    /** Empty for a run, for a key of another namespace, and for a record that is damaged. */
+    /** Empty for a life, for a key of another namespace, and for a record that is damaged. */
     private Optional<Key> keyOf(Reading record) {
         try {
             return record.key().isEmpty()
@@ -134,7 +134,7 @@ public final class StoreDirectory implements KeyDirectory {
             keyOf(record).ifPresent(keys::add);
             if (isOurs(record) && !record.isVisitor() && !record.node().isEmpty()) {
                 nodes.add(record.node());
-                if (RecordNames.isRun(record.name()) && !record.isOver()) {
+                if (RecordNames.isLife(record.name()) && !record.isOver()) {
                     connected.add(record.node());
                 }
             }

@@ -17,7 +17,7 @@ import dev.highlander.lock.Subscription;
 import dev.highlander.store.internal.protocol.Identity;
 import dev.highlander.store.internal.protocol.Reading;
 import dev.highlander.store.internal.protocol.RecordNames;
-import dev.highlander.store.internal.protocol.RecordRules;
+import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.spi.Store;
 import dev.highlander.time.Time;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public final class StoreLocks implements Locks {
         this.time = time;
         this.where = site.name();
         this.session =
-                new StoreSession(store, new RecordRules(guarantee.lease().orElseThrow()), node, identity, time, site);
+                new StoreSession(store, new StoreRules(guarantee.lease().orElseThrow()), node, identity, time, site);
     }
 
     @Override
@@ -81,9 +81,9 @@ public final class StoreLocks implements Locks {
                 () -> read(name)
                         .flatMap(record -> StoreDirectory.holder(
                                 record,
-                                record.run().isEmpty()
+                                record.life().isEmpty()
                                         ? null
-                                        : read(record.run()).orElse(null))),
+                                        : read(record.life()).orElse(null))),
                 work -> time.fork("highlander-holder", work));
     }
 

@@ -17,8 +17,8 @@ import dev.highlander.spi.Moment;
 import dev.highlander.spi.Trust;
 import dev.highlander.store.internal.protocol.Action;
 import dev.highlander.store.internal.protocol.Identity;
-import dev.highlander.store.internal.protocol.RecordProtocol;
-import dev.highlander.store.internal.protocol.RecordRules;
+import dev.highlander.store.internal.protocol.StoreProtocol;
+import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.internal.session.Troubles.Kind;
 import dev.highlander.store.spi.Item;
 import dev.highlander.store.spi.Store;
@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link RecordProtocol}. The work thread delivers its events and carries out its actions. A second thread calls claimants and
+ * Runs a {@link StoreProtocol}. The work thread delivers its events and carries out its actions. A second thread calls claimants and
  * listeners. The view has a thread too, and so has each request while it lasts.
  */
 final class StoreSession {
@@ -49,9 +49,9 @@ final class StoreSession {
     final StoreNotes notes;
 
     private final Store store;
-    private final RecordRules rules;
+    private final StoreRules rules;
     private final Time time;
-    private final RecordProtocol protocol;
+    private final StoreProtocol protocol;
     private final Troubles troubles;
     private final Agenda work;
     private final Agenda telling;
@@ -75,13 +75,13 @@ final class StoreSession {
 
     private long notesRead;
 
-    StoreSession(Store store, RecordRules rules, Node node, Identity identity, Time time, Site site) {
+    StoreSession(Store store, StoreRules rules, Node node, Identity identity, Time time, Site site) {
         this.store = store;
         this.rules = rules;
         this.time = time;
         this.troubles = new Troubles(site.name());
         this.server = site.server();
-        this.protocol = new RecordProtocol(
+        this.protocol = new StoreProtocol(
                 rules, identity, () -> UUID.randomUUID().toString().replace("-", ""));
         this.work = time.agenda("highlander-store " + identity.node());
         this.telling = time.agenda("highlander-store-claimants " + identity.node());
@@ -182,7 +182,7 @@ final class StoreSession {
             timer = work.at(protocol.wakeAt(), this::step);
         }
         actions.forEach(this::carryOut);
-        if (!protocol.isClosing()) { // the end of the run is then no trouble
+        if (!protocol.isClosing()) { // the end of the life is then no trouble
             conditions.become(
                     troubles.condition(wasReady, notesRead == notesWanted, store.warning()), telling::execute);
         }
@@ -279,7 +279,7 @@ final class StoreSession {
     }
 
     private void send(Action.Write write) {
-        Kind kind = protocol.isOwnRun(write.name()) ? Kind.HEARTBEAT : Kind.OTHER;
+        Kind kind = protocol.isOwnLife(write.name()) ? Kind.HEARTBEAT : Kind.OTHER;
         var unused = CompletableFuture.completedFuture(write)
                 .thenApplyAsync(this::execute, request -> time.fork("highlander-store-write", request))
                 .whenComplete((result, wrapped) -> on(() -> {

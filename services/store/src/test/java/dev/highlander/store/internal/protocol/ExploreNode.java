@@ -23,7 +23,7 @@ final class ExploreNode {
     private static final long TASK = 1;
     private static final long TREE = 2;
 
-    private final RecordProtocol protocol;
+    private final StoreProtocol protocol;
     private final List<Action.Write> writes = new ArrayList<>();
     private int tick;
     private int runs;
@@ -203,7 +203,7 @@ final class ExploreNode {
                 super.any(item.version());
             } else if (value instanceof Identity identity) {
                 super.any(identity.node());
-            } else if (!(value instanceof RecordRules || value instanceof Supplier)) {
+            } else if (!(value instanceof StoreRules || value instanceof Supplier)) {
                 super.any(value);
             }
         }
@@ -213,16 +213,16 @@ final class ExploreNode {
             switch (name) {
                 case "Content.facts" -> write(value.hashCode());
                 // These times are only asked whether they have come.
-                case "RecordProtocol.createAt",
-                        "Orders.pausedUntil",
+                case "StoreProtocol.createAt",
+                        "StepActions.pausedUntil",
                         "Contest.leftUntil",
-                        "Run.beatAt",
-                        "Run.textsAt" -> write(Math.max(0, (Long) value - now));
-                case "RecordProtocol.followAt" ->
+                        "Life.beatAt",
+                        "Life.textsAt" -> write(Math.max(0, (Long) value - now));
+                case "StoreProtocol.followAt" ->
                     write((Long) value == Long.MAX_VALUE ? -1 : Math.max(0, (Long) value - now));
-                case "RecordProtocol.followedAt" -> write(Math.min(now - (Long) value, 3 * TICK));
+                case "StoreProtocol.followedAt" -> write(Math.min(now - (Long) value, 3 * TICK));
                 case "ExploreNode.view" -> write(Long.signum((Long) value));
-                case "RecordProtocol.viewNumber", "Orders.wakeAt" -> {}
+                case "StoreProtocol.viewNumber", "StepActions.wakeAt" -> {}
                 default -> any(value);
             }
         }

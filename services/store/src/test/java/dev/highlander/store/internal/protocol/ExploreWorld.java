@@ -92,9 +92,9 @@ final class ExploreWorld implements Search.World<int[]> {
 
     @Override
     public int[] first() {
-        RecordRules rules = new RecordRules(Lease.DEFAULT);
+        StoreRules rules = new StoreRules(Lease.DEFAULT);
         Item unsealed = new Item(KEY, "first", "first", new Content("", 0, 0, 0, Map.of()));
-        Content free = new Drafts(rules, new Identity("earlier", Namespace.DEFAULT, false))
+        Content free = new WriteFactory(rules, new Identity("earlier", Namespace.DEFAULT, false))
                 .release(rules.read(unsealed, 0), 0, ExploreNode.moment(-1))
                 .content();
         int[] state = new int[IS_EXCUSED + 1];
@@ -142,12 +142,12 @@ final class ExploreWorld implements Search.World<int[]> {
         return true;
     }
 
-    /** Heartbeats come first unless they are late. That leaves the least time from a heartbeat to a fence, and saves many orders. */
+    /** Heartbeats come first unless they are late. That leaves the least time from a heartbeat to a fence, and saves many actions. */
     private boolean beats(int[] from, int n, Search.Next<int[]> next) {
         List<Action.Write> writes = facts(from, n).writes();
         for (int i = 0; i < writes.size() && isAwake(from, n); i++) {
             if (writes.get(i) instanceof Action.Replace replace
-                    && RecordNames.isRun(replace.name())
+                    && RecordNames.isLife(replace.name())
                     && replace.content().fact(Reading.OVER).isEmpty()) {
                 write(from, n, i, next);
                 return true;
@@ -264,7 +264,7 @@ final class ExploreWorld implements Search.World<int[]> {
             }
             if (kind == Move.EDIT) {
                 Content edited =
-                        SimRecords.edited(SimRecords.edited(item.content(), Reading.RUN, ""), Reading.LEASE, "1");
+                        SimRecords.edited(SimRecords.edited(item.content(), Reading.LIFE, ""), Reading.LEASE, "1");
                 int[] to = struck(from);
                 to[RECORDS] =
                         records.of(present.with(new Item(item.name(), item.birth(), item.version() + "e", edited)));
@@ -300,7 +300,7 @@ final class ExploreWorld implements Search.World<int[]> {
         offer(Move.TIME_PASSES, 0, 0, to, next);
     }
 
-    /** The version names the content, so that different orders lead to the same state. */
+    /** The version names the content, so that different actions lead to the same state. */
     private SimRecords.Outcome execute(int[] to, int n, Action.Write write) {
         Content content = write instanceof Action.Create create
                 ? create.content()

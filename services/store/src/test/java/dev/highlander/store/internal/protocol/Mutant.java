@@ -93,31 +93,31 @@ enum Mutant {
     }
 
     /** Returns the shipped classes, or subclasses that make the mistakes. */
-    static RecordProtocol protocol(Set<Mutant> mistakes, Lease lease, Identity identity, Supplier<String> ids) {
+    static StoreProtocol protocol(Set<Mutant> mistakes, Lease lease, Identity identity, Supplier<String> ids) {
         if (mistakes.isEmpty()) {
-            return new RecordProtocol(new RecordRules(lease), identity, ids);
+            return new StoreProtocol(new StoreRules(lease), identity, ids);
         }
-        return new RecordProtocol(
-                rules(mistakes, lease), identity, ids, keys(mistakes), orders -> deaths(mistakes, orders)) {
+        return new StoreProtocol(
+                rules(mistakes, lease), identity, ids, keys(mistakes), actions -> deaths(mistakes, actions)) {
             @Override
-            boolean hasExpired(Run present, Moment now) {
+            boolean hasExpired(Life present, Moment now) {
                 return !mistakes.contains(RUN_REVIVES) && super.hasExpired(present, now);
             }
 
             @Override
-            boolean isAlive(Run present, Reading reading) {
+            boolean isAlive(Life present, Reading reading) {
                 return (mistakes.contains(BEAT_IGNORES_OVER) && reading.isOver()) || super.isAlive(present, reading);
             }
 
             @Override
-            boolean isDown(Run old) {
+            boolean isDown(Life old) {
                 return mistakes.contains(OVER_EARLY) || super.isDown(old);
             }
         };
     }
 
-    private static RecordRules rules(Set<Mutant> mistakes, Lease lease) {
-        return new RecordRules(lease) {
+    private static StoreRules rules(Set<Mutant> mistakes, Lease lease) {
+        return new StoreRules(lease) {
             @Override
             public long stillAfter(long leaseNanos) {
                 return mistakes.contains(WAITS_ONE_LEASE) ? leaseNanos : super.stillAfter(leaseNanos);
@@ -151,9 +151,9 @@ enum Mutant {
         };
     }
 
-    private static RecordProtocol.KeyRules keys(Set<Mutant> mistakes) {
-        return (rules, identity, view, drafts, orders, deaths) ->
-                new Keys(rules, identity, view, drafts, orders, deaths) {
+    private static StoreProtocol.KeyRules keys(Set<Mutant> mistakes) {
+        return (rules, identity, view, writes, actions, deaths) ->
+                new Keys(rules, identity, view, writes, actions, deaths) {
                     @Override
                     void claim(long claim, String name, String key, boolean isShared) {
                         super.claim(claim, name, key, isShared && !mistakes.contains(SHARED_NOT_RENEWED));
@@ -172,25 +172,25 @@ enum Mutant {
                     @Override
                     boolean mayTake(Contest contest, Reading key, Moment now) {
                         return (mistakes.contains(NEW_KEY_IS_FREE) && isNew(key.item()))
-                                || (mistakes.contains(ABSENCE_FREES) && key.isSealed() && view.get(key.run()) == null)
-                                || (mistakes.contains(CERTIFICATE_ENDS_RUN) && hasLostATerm(key.run()))
+                                || (mistakes.contains(ABSENCE_FREES) && key.isSealed() && view.get(key.life()) == null)
+                                || (mistakes.contains(CERTIFICATE_ENDS_RUN) && hasLostATerm(key.life()))
                                 || super.mayTake(contest, key, now);
                     }
 
-                    private boolean hasLostATerm(String run) {
-                        return view.keysOf(run).stream().map(view::get).anyMatch(deaths::hasEnded);
+                    private boolean hasLostATerm(String life) {
+                        return view.keysOf(life).stream().map(view::get).anyMatch(deaths::hasEnded);
                     }
 
                     @Override
-                    boolean mayRelease(Contest contest, Reading key, Run run, Moment now) {
-                        return super.mayRelease(contest, key, run, now)
+                    boolean mayRelease(Contest contest, Reading key, Life life, Moment now) {
+                        return super.mayRelease(contest, key, life, now)
                                 || (mistakes.contains(RELEASE_EARLY) && contest.claims.isEmpty());
                     }
                 };
     }
 
-    private static Deaths deaths(Set<Mutant> mistakes, Orders orders) {
-        return new Deaths(orders) {
+    private static Deaths deaths(Set<Mutant> mistakes, StepActions actions) {
+        return new Deaths(actions) {
             private final Map<String, String> lastAnnounced = new HashMap<>();
 
             @Override

@@ -27,7 +27,7 @@ final class SimNode {
     private final SimWorld world;
     private final SimStore store;
     private final double rate;
-    private final RecordProtocol protocol;
+    private final StoreProtocol protocol;
     private final Map<Long, String> claims = new HashMap<>();
     private final Map<Long, Child> children = new TreeMap<>();
     private final Set<Long> trees = new HashSet<>();
@@ -266,8 +266,8 @@ final class SimNode {
         return running().stream().anyMatch(child -> trees.contains(child.grant.claim()));
     }
 
-    boolean isOwnRun(String record) {
-        return protocol.isOwnRun(record);
+    boolean isOwnLife(String record) {
+        return protocol.isOwnLife(record);
     }
 
     /** The true time at which the last confirmed heartbeat was sent. */

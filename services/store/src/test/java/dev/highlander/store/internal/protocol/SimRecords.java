@@ -58,9 +58,9 @@ record SimRecords(Map<String, Item> items) {
 
     private boolean matches(Item present, Action.Replace replace, Set<Mutant> mistakes) {
         boolean isFence = !replace.content().fact(Reading.OVER).isEmpty();
-        boolean isTake = !replace.content().fact(Reading.RUN).isEmpty();
+        boolean isTake = !replace.content().fact(Reading.LIFE).isEmpty();
         if (present == null) {
-            return mistakes.contains(Mutant.BEAT_CREATES) && RecordNames.isRun(replace.name()) && !isFence;
+            return mistakes.contains(Mutant.BEAT_CREATES) && RecordNames.isLife(replace.name()) && !isFence;
         }
         return isAt(present, replace.old())
                 || (isTake && mistakes.contains(Mutant.TAKE_UNCONDITIONAL))
@@ -70,10 +70,10 @@ record SimRecords(Map<String, Item> items) {
 
     /** Only a certificate lets a node take an announced key whose run is not over. */
     private boolean isCertified(Item key) {
-        Item run = get(RecordNames.ofRun(key.content().fact(Reading.RUN)));
+        Item life = get(RecordNames.ofLife(key.content().fact(Reading.LIFE)));
         return !key.content().fact(Reading.ANNOUNCEMENT).isEmpty()
-                && run != null
-                && run.content().fact(Reading.OVER).isEmpty();
+                && life != null
+                && life.content().fact(Reading.OVER).isEmpty();
     }
 
     /** Returns a content in which somebody has changed one fact. */
@@ -84,7 +84,7 @@ record SimRecords(Map<String, Item> items) {
     }
 
     /** Tells a node how its view of {@code shown} has become this one. {@code shown} is null for a list. */
-    void show(RecordProtocol protocol, long view, SimRecords shown, long now) {
+    void show(StoreProtocol protocol, long view, SimRecords shown, long now) {
         if (shown == null) {
             protocol.listed(view, items.values().stream().toList(), now);
         } else {

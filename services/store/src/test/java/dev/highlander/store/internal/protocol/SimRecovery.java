@@ -13,11 +13,11 @@ final class SimRecovery {
     private static final long TRIPS = 30 * SimWorld.LONGEST_DELAY;
 
     private final SimWorld world;
-    private final RecordRules rules;
+    private final StoreRules rules;
 
     SimRecovery(SimWorld world) {
         this.world = world;
-        this.rules = new RecordRules(Lease.of(Duration.ofNanos(world.longestLease())));
+        this.rules = new StoreRules(Lease.of(Duration.ofNanos(world.longestLease())));
     }
 
     void check() {
@@ -48,7 +48,7 @@ final class SimRecovery {
     private void checkIdle() {
         for (String name : world.store.records().items().keySet()) {
             expect(
-                    world.keys.contains(name) || world.nodes().stream().anyMatch(node -> node.isOwnRun(name)),
+                    world.keys.contains(name) || world.nodes().stream().anyMatch(node -> node.isOwnLife(name)),
                     name + " is left over");
         }
         int terms = world.judge.starts();
@@ -60,7 +60,7 @@ final class SimRecovery {
             long beats = (long) (2 * L * 1.1 / node.lease.heartbeat()) + 1;
             boolean onlyBeats = node.requests.stream()
                     .allMatch(request ->
-                            request instanceof Action.Replace write && (renews || node.isOwnRun(write.name())));
+                            request instanceof Action.Replace write && (renews || node.isOwnLife(write.name())));
             expect(onlyBeats && node.requests.size() <= (renews ? 2 : 1) * beats, node.name + " is not idle");
         }
     }

@@ -77,7 +77,7 @@ class SimStore {
 
     /** Executes a write now, much later or never, and brings its reply unless that is lost. */
     final void write(SimNode node, Action.Write write, Consumer<Optional<Item>> reply) {
-        boolean isKey = !RecordNames.isRun(write.name());
+        boolean isKey = !RecordNames.isLife(write.name());
         Request request = new Request() {
             private Optional<Item> result = Optional.empty();
 
@@ -143,9 +143,9 @@ class SimStore {
     }
 
     /** Deletes or edits one run or key, as an operator might. */
-    final void tamper(boolean isRun, boolean deletes) {
+    final void tamper(boolean isLife, boolean deletes) {
         List<Item> items = records().items().values().stream()
-                .filter(item -> RecordNames.isRun(item.name()) == isRun)
+                .filter(item -> RecordNames.isLife(item.name()) == isLife)
                 .toList();
         if (items.isEmpty()) {
             return;
@@ -155,7 +155,7 @@ class SimStore {
         if (deletes) {
             execute(server, new Action.Delete(item));
         } else if (world.chance(0.8)) {
-            execute(server, new Action.Replace(item, edit(item.content(), isRun)));
+            execute(server, new Action.Replace(item, edit(item.content(), isLife)));
         } else { // a saved copy is applied after a deletion
             execute(server, new Action.Delete(item));
             world.at(
@@ -165,15 +165,15 @@ class SimStore {
     }
 
     /** No edit raises a token or a lease. A node would obey that, and the judge would not know. */
-    private Content edit(Content old, boolean isRun) {
-        if (!isRun && !world.deadProcesses.isEmpty() && world.chance(0.3)) {
+    private Content edit(Content old, boolean isLife) {
+        if (!isLife && !world.deadProcesses.isEmpty() && world.chance(0.3)) {
             return SimRecords.edited(old, Reading.ANNOUNCEMENT, world.oneOf(List.copyOf(world.deadProcesses)));
         }
         return switch (world.oneOf(List.of(0, 1, 2, 3, 4, 5))) {
             case 0 -> new Content("", old.since(), old.written(), old.seconds(), old.facts());
             case 1 -> new Content(old.holder(), 0, world.oneOf(List.of(0L, 1L, 2 * old.written())), 0, old.facts());
             case 2 -> SimRecords.edited(old, Reading.LEASE, world.oneOf(List.of("1", "", "soon")));
-            case 3 -> SimRecords.edited(old, isRun ? Reading.OVER : Reading.RUN, isRun ? "true" : "");
+            case 3 -> SimRecords.edited(old, isLife ? Reading.OVER : Reading.LIFE, isLife ? "true" : "");
             case 4 -> SimRecords.edited(old, world.oneOf(List.of(Reading.TOKEN, Reading.SEAL)), "1");
             default -> SimRecords.edited(old, "remark", "keeps the seal");
         };
@@ -242,7 +242,7 @@ class SimStore {
             SimRecords view = server.records;
             if (shown != null && world.now() < keysAreOldUntil) {
                 for (Item item : shown.items().values()) {
-                    view = RecordNames.isRun(item.name()) ? view : view.with(item);
+                    view = RecordNames.isLife(item.name()) ? view : view.with(item);
                 }
             } else if (world.chance(0.1)) {
                 keysAreOldUntil = world.now() + world.upTo(3 * L);

@@ -54,7 +54,7 @@ final class SimWorld {
         this.mistakes = mistakes;
         this.trouble = random.nextDouble();
         this.hasFlakyConnections = chance(0.3);
-        int count = has(Fault.FOREIGN_ELECTOR) || chance(0.8) ? 1 : chance(0.8) ? 2 : RecordRules.MOST_WRITES + 2;
+        int count = has(Fault.FOREIGN_ELECTOR) || chance(0.8) ? 1 : chance(0.8) ? 2 : StoreRules.MOST_WRITES + 2;
         this.keys = IntStream.range(0, count).mapToObj(n -> "key-" + n).toList();
         this.store = has(Fault.FAILOVER) ? new SimRedis(this) : new SimStore(this);
         trace(() -> "faults: " + this.faults);
@@ -262,7 +262,7 @@ final class SimWorld {
             Content content = replace.content();
             var facts = new TreeMap<>(content.facts());
             facts.keySet()
-                    .retainAll(Set.of(Reading.RUN, Reading.TOKEN, Reading.OVER, Reading.LEASE, Reading.ANNOUNCEMENT));
+                    .retainAll(Set.of(Reading.LIFE, Reading.TOKEN, Reading.OVER, Reading.LEASE, Reading.ANNOUNCEMENT));
             return "replace " + replace.name() + " at " + replace.old().version() + " by '" + content.holder() + "' "
                     + facts;
         }

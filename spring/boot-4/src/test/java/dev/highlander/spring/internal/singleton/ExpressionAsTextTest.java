@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
 import dev.highlander.Term;
-import dev.highlander.internal.hint.Placement;
+import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;

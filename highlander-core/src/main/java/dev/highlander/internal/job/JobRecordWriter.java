@@ -1,0 +1,175 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.Term;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.JobRecord.Ending;
+import dev.highlander.internal.job.schedule.JobAction;
+import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.job.RunRecord;
+import dev.highlander.lock.JobRecords;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the record of one job for one term: in the store, or else by telling the other nodes. A term keeps the way that it
+ * found at its first read. All methods and callbacks run on the agenda of the jobs.
+ */
+final class JobRecordWriter {
+    private final OpenJob job;
+    private final JobStorage storage;
+    private final Term term;
+    private final BooleanSupplier isOver;
+
+    private @Nullable Reading first;
+    /** The stored text, as this term has last seen it. */
+    private String expected = "";
+
+    private @Nullable Runnable whenEchoed;
+
+    /** {@code text} is empty without a store. */
+    private record Reading(Optional<String> text, OptionalLong former) {}
+
+    /** {@code other} is the stored text after a conflict. */
+    private record Writing(Optional<String> other, boolean mayBegin) {}
+
+    JobRecordWriter(OpenJob job, Term term, BooleanSupplier isOver) {
+        this.job = job;
+        this.storage = job.storage();
+        this.term = term;
+        this.isOver = isOver;
+    }
+
+    void read(Consumer<Found> then) {
+        if (told().isPresent()) {
+            storage.agenda().execute(() -> then.accept(told().orElseThrow()));
+            return;
+        }
+        storage.insist(false, this::readNow, isOver, reading -> {
+            first = reading;
+            expected = reading.text.orElse("");
+            if (reading.text.isEmpty()) {
+                storage.ask(List.of(job));
+            }
+            then.accept(told().orElseGet(
+                            () -> new Found(true, handedOver().or(() -> job.latestOf(expected)), reading.former)));
+        });
+    }
+
+    /**
+     * The last record of the term just before, if that term stored none and has stopped. So a deployment that turns the store on
+     * goes on where it was. A text never overrules what that term has stored, because sending one takes no right.
+     */
+    private Optional<JobRecord> handedOver() {
+        long stored = JobRecord.parse(expected).map(JobRecord::term).orElse(0L);
+        return job.told()
+                .flatMap(told -> JobRecord.parse(told.content()))
+                .filter(told -> told.ending() != Ending.OPEN
+                        && told.term() == term.previousToken().orElse(-1)
+                        && told.term() > stored);
+    }
+
+    private Reading readNow(JobRecords store) {
+        Optional<Instant> former =
+                job.spec().formerId().flatMap(id -> store.enterFormerTicks(term.key(), id, term.token()));
+        return new Reading(
+                storage.isStoredNow() ? Optional.of(textIn(store)) : Optional.empty(),
+                former.isPresent() ? OptionalLong.of(former.get().toEpochMilli()) : OptionalLong.empty());
+    }
+
+    private String textIn(JobRecords store) {
+        return store.read(List.of(job.id())).getOrDefault(job.id(), "");
+    }
+
+    /** The record that other nodes have told; empty unless this term knows that there is no store. */
+    Optional<Found> told() {
+        Reading reading = first;
+        return reading == null || reading.text.isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        new Found(false, job.told().flatMap(told -> JobRecord.parse(told.content())), reading.former));
+    }
+
+    private boolean isStored() {
+        return first != null && first.text.isPresent();
+    }
+
+    void write(JobAction.Write write, Consumer<Boolean> written, Consumer<Optional<JobRecord>> conflict) {
+        Function<JobRecords, Boolean> mayBegin = store -> beginFormerTick(store, write.begins());
+        if (isStored()) {
+            store(write, mayBegin, written, conflict);
+            return;
+        }
+        boolean isSent = term.isHeld() && storage.tell(job, write.record());
+        if (write.begins().isPresent() && job.spec().formerId().isPresent()) {
+            storage.insist(true, mayBegin, isOver, written);
+        } else if (isSent && write.record().ending() != Ending.OPEN) {
+            whenEchoed = () ->
+                    written.accept(true); // the locks may be closed next, which would lose a text that is still queued
+        } else {
+            storage.agenda().execute(() -> written.accept(true));
+        }
+    }
+
+    /** A record of this job has arrived, perhaps this term's own. */
+    void heard() {
+        Runnable echoed = whenEchoed;
+        if (echoed != null && job.isEchoed()) {
+            whenEchoed = null;
+            echoed.run();
+        }
+    }
+
+    /** Repeats the same text until its fate is known, because an attempt that failed may have been carried out. */
+    private void store(
+            JobAction.Write write,
+            Function<JobRecords, Boolean> mayBegin,
+            Consumer<Boolean> written,
+            Consumer<Optional<JobRecord>> conflict) {
+        String before = expected;
+        Stamp stamp = Stamp.above(SharedRecord.of(job.id(), before).stamp().version(), term.token(), storage.id());
+        String text = new SharedRecord(job.id(), stamp, write.record().content() + job.mark()).text();
+        Function<JobRecords, Writing> attempt = store -> {
+            String stored = store.replace(job.id(), before, text) ? text : textIn(store);
+            return stored.equals(text)
+                    ? new Writing(Optional.empty(), mayBegin.apply(store))
+                    : new Writing(Optional.of(stored), false);
+        };
+        storage.insist(write.begins().isPresent(), attempt, isOver, writing -> {
+            if (writing.other.isEmpty()) {
+                expected = text;
+                written.accept(writing.mayBegin);
+            } else if (term.isHeld()) { // only the holder may write over the record of somebody else
+                expected = writing.other.get();
+                conflict.accept(job.latestOf(expected));
+            } else if (!isOver.getAsBoolean()) {
+                storage.later(() -> store(write, mayBegin, written, conflict));
+            }
+        });
+    }
+
+    private boolean beginFormerTick(JobRecords store, Optional<RunRecord> begins) {
+        RunRecord run =
+                begins.filter(each -> each.attempt() == 1 && !each.byHand()).orElse(null);
+        String id = job.spec().formerId().orElse(null);
+        return run == null || id == null || store.beginFormerTick(term.key(), id, term.token(), run.tick());
+    }
+
+    /** Keeps the last record of a term that has ended. After a lost key, it may know more than the store or the other nodes. */
+    void leave(JobRecord last) {
+        job.remember(last);
+        JobRecord told = told().flatMap(Found::record).orElse(null);
+        if (told != null
+                && told.term() == last.term()
+                && !(job.isEchoed() && told.content().equals(last.content()))) {
+            storage.tell(job, last);
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.internal.shared.StoredRequests;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Locks;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way from the jobs of one node to their records: the store of the lock service, and the other nodes.
+ *
+ * <p>One thread at a time uses the store, and only while there is work. Results return to the agenda of the jobs.
+ */
+public final class JobStorage {
+    /** The first word of a question to other nodes. An id and the stamp that the asker has follow. */
+    static final String ASK = "job-ask";
+
+    private static final long RETRY_NANOS = 500_000_000L;
+    private static final long ABSENT_FOR_NANOS = 10_000_000_000L;
+
+    private final Locks locks;
+    private final Agenda agenda;
+    private final String id = UUID.randomUUID().toString().substring(0, 8);
+
+    // Guarded by this.
+    private final Deque<Runnable> urgent = new ArrayDeque<>();
+    private final Deque<Runnable> other = new ArrayDeque<>();
+    private boolean working;
+
+    private volatile boolean stored;
+    private volatile @Nullable Problem absence;
+    private volatile long absentUntil;
+    private volatile @Nullable String failure;
+
+    JobStorage(Locks locks, Agenda agenda) {
+        this.locks = locks;
+        this.agenda = agenda;
+    }
+
+    Agenda agenda() {
+        return agenda;
+    }
+
+    Locks locks() {
+        return locks;
+    }
+
+    /** Tells the writes of this node from those of others. */
+    String id() {
+        return id;
+    }
+
+    /** Whether the latest look has found a store. */
+    boolean isStored() {
+        return stored;
+    }
+
+    /** Whether a look has found that there is no store. */
+    boolean isAbsent() {
+        return absence != null;
+    }
+
+    /** Why the store can't be used. A store that nobody has asked for is not a problem. */
+    Optional<String> problem() {
+        return Optional.ofNullable(failure)
+                .or(() ->
+                        Optional.ofNullable(absence).filter(JobLog::isUnwanted).map(Problem::toString));
+    }
+
+    /** Looks for the store, unless the answer is known. Call this within the work of {@link #attempt}. */
+    boolean isStoredNow() {
+        long now = locks.time().nanos();
+        if ((stored && failure == null) || now < absentUntil) {
+            return stored;
+        }
+        Problem why = locks.jobRecords().absence().orElse(null);
+        if (why != null && !why.equals(absence)) {
+            JobLog.notStored(why);
+        }
+        absence = why;
+        stored = why == null;
+        absentUntil = stored ? 0 : Time.plus(now, ABSENT_FOR_NANOS);
+        return stored;
+    }
+
+    /**
+     * Repeats {@code work} until it returns, or until {@code givesUp} after a failure. A run waits for {@code isUrgent} work, so that
+     * goes first.
+     */
+    <T> void insist(boolean isUrgent, Function<JobRecords, T> work, BooleanSupplier givesUp, Consumer<T> then) {
+        attempt(
+                isUrgent,
+                work,
+                then,
+                () -> later(() -> {
+                    if (!givesUp.getAsBoolean()) {
+                        insist(isUrgent, work, givesUp, then);
+                    }
+                }));
+    }
+
+    void later(Runnable work) {
+        agenda.at(Time.plus(locks.time().nanos(), RETRY_NANOS), work);
+    }
+
+    <T> void attempt(boolean isUrgent, Function<JobRecords, T> work, Consumer<T> then, Runnable failed) {
+        Runnable task = () -> {
+            try {
+                T result = work.apply(locks.jobRecords());
+                agenda.execute(() -> {
+                    become(null);
+                    then.accept(result);
+                });
+            } catch (RuntimeException | Error e) {
+                agenda.execute(() -> {
+                    become(StoredRequests.describe(e));
+                    failed.run();
+                });
+            }
+        };
+        synchronized (this) {
+            (isUrgent ? urgent : other).add(task);
+        }
+        startWork();
+    }
+
+    private void become(@Nullable String next) {
+        if ((failure == null) != (next == null)) {
+            JobLog.store(next);
+        }
+        failure = next;
+    }
+
+    private void startWork() {
+        synchronized (this) {
+            if (working) {
+                return;
+            }
+            working = true;
+        }
+        try {
+            locks.time().fork("highlander-job-records", this::work);
+        } catch (RuntimeException | Error e) { // no thread is available
+            synchronized (this) {
+                working = false;
+            }
+            later(this::startWork);
+        }
+    }
+
+    private void work() {
+        for (Runnable task = next(); task != null; task = next()) {
+            task.run();
+        }
+    }
+
+    private synchronized @Nullable Runnable next() {
+        Runnable task = urgent.isEmpty() ? other.poll() : urgent.poll();
+        working = task != null;
+        return task;
+    }
+
+    /**
+     * Tells all nodes a record, with a stamp above every one that this node has heard. So the winner of a conflict overrules the
+     * loser, whatever their tokens. Returns whether the lock service carries texts.
+     */
+    boolean tell(OpenJob job, JobRecord record) {
+        Stamp known = job.told().map(SharedRecord::stamp).orElse(Stamp.NONE);
+        Stamp stamp = Stamp.above(known.version(), Math.max(known.token(), record.term()), id);
+        SharedRecord next = new SharedRecord(job.id(), stamp, record.content());
+        job.tells(next);
+        return send(List.of(next.text()));
+    }
+
+    /** Asks the other nodes for later records of these jobs. */
+    void ask(Collection<OpenJob> jobs) {
+        send(MessageCodec.texts(jobs.stream()
+                .map(job ->
+                        question(job.id(), job.told().map(SharedRecord::stamp).orElse(Stamp.NONE)))
+                .toList()));
+    }
+
+    public static String question(String id, Stamp known) {
+        return MessageCodec.message(ASK, id, Long.toString(known.token()), Long.toString(known.version()), known.id());
+    }
+
+    boolean send(List<String> texts) {
+        locks.messages().ifPresent(nodes -> MessageCodec.send(nodes, texts));
+        return locks.messages().isPresent();
+    }
+}

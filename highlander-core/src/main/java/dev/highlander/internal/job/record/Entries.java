@@ -1,0 +1,73 @@
+package dev.highlander.internal.job.record;
+
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Makes the entries of a job's history. Times are those of {@link JobRecord}. */
+public final class Entries {
+    private Entries() {}
+
+    public static RunRecord begun(
+            long tick, int attempt, boolean byHand, String node, long token, long now, String detail) {
+        Instant at = Instant.ofEpochMilli(tick);
+        return new RunRecord(
+                at,
+                at,
+                1,
+                Outcome.RUNNING,
+                attempt,
+                byHand,
+                node,
+                token,
+                Optional.of(Instant.ofEpochMilli(now)),
+                Optional.empty(),
+                JobRecord.fitted(detail));
+    }
+
+    /** Gives a run its outcome. {@code end} is {@link JobRecord#NEVER} if the run was not seen to end. */
+    public static RunRecord ended(RunRecord run, Outcome outcome, long end, String detail) {
+        return new RunRecord(
+                run.tick(),
+                run.lastTick(),
+                1,
+                outcome,
+                run.attempt(),
+                run.byHand(),
+                run.node(),
+                run.token(),
+                run.began(),
+                end == JobRecord.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(end)),
+                detail.isEmpty() ? run.detail() : JobRecord.fitted(detail));
+    }
+
+    public static RunRecord notRun(
+            Ticks.Span ticks, Outcome outcome, boolean byHand, String node, long token, String why) {
+        return new RunRecord(
+                Instant.ofEpochMilli(ticks.first()),
+                Instant.ofEpochMilli(ticks.last()),
+                ticks.count(),
+                outcome,
+                0,
+                byHand,
+                node,
+                token,
+                Optional.empty(),
+                Optional.empty(),
+                JobRecord.fitted(why));
+    }
+
+    static RunRecord joined(RunRecord older, RunRecord newer) {
+        Ticks.Span both = new Ticks.Span(
+                older.tick().toEpochMilli(), newer.lastTick().toEpochMilli(), older.ticks() + newer.ticks());
+        return notRun(both, newer.outcome(), false, newer.node(), newer.token(), newer.detail());
+    }
+
+    /** How long a run took; zero if that is unknown. */
+    static long millisOf(RunRecord run) {
+        return run.began()
+                .flatMap(began -> run.ended().map(ended -> Math.max(0, ended.toEpochMilli() - began.toEpochMilli())))
+                .orElse(0L);
+    }
+}

@@ -1,0 +1,358 @@
+package dev.highlander.internal.job.record;
+
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that the cluster knows about one job. It is the content of a {@link SharedRecord}. Times are milliseconds of the wall clock,
+ * or {@link #NEVER}.
+ *
+ * @param schedule the name of the schedule that {@code due} comes from
+ * @param term the token of the term that wrote this record
+ * @param ending whether that term has stopped
+ * @param due the first tick that is not accounted for
+ * @param retryAt when the latest tick is to be tried again
+ * @param lastSuccess the latest run that succeeded. It outlasts the history
+ * @param owed the earliest tick that was accounted for after that success
+ * @param history the newest entry first
+ * @param waited the time until which {@code due} or the retry has waited for a run, when its term stopped; otherwise zero
+ */
+public record JobRecord(
+        Key key,
+        String name,
+        String schedule,
+        long term,
+        Ending ending,
+        long due,
+        long retryAt,
+        Optional<RunRecord> lastSuccess,
+        long owed,
+        List<RunRecord> history,
+        long waited) {
+    public static final long NEVER = Long.MAX_VALUE;
+    public static final int MOST_ENTRIES = 20;
+
+    /** The detail of ticks that were skipped while the job waited for its turn. It is part of the format. */
+    public static final String BEHIND_ITS_GROUP = "a run of another job of its group had not ended";
+
+    /** Leaves room for the stamp. */
+    private static final int LONGEST_CONTENT = Messages.MAX_LENGTH - 120;
+
+    private static final int LONGEST_WORDS = 80;
+    private static final String HEAD = "job";
+    private static final String SUCCESS = "job-success";
+    private static final String ENTRY = "job-run";
+
+    /** How the term of a record has ended. The names are part of the format. */
+    public enum Ending {
+        /** The term may have begun more ticks. */
+        OPEN,
+        /** The term has stopped, and begins nothing more. */
+        STOPPED,
+        /** The term has stopped, because its key was paused. */
+        PAUSED
+    }
+
+    public JobRecord {
+        history = List.copyOf(history);
+    }
+
+    /** Makes a record whose next tick has not waited. */
+    public JobRecord(
+            Key key,
+            String name,
+            String schedule,
+            long term,
+            Ending ending,
+            long due,
+            long retryAt,
+            Optional<RunRecord> lastSuccess,
+            long owed,
+            List<RunRecord> history) {
+        this(key, name, schedule, term, ending, due, retryAt, lastSuccess, owed, history, 0);
+    }
+
+    /** Returns the record of a job that has never run. */
+    public static JobRecord blank(Key key, String name) {
+        return new JobRecord(key, name, "", 0, Ending.OPEN, NEVER, NEVER, Optional.empty(), NEVER, List.of());
+    }
+
+    public static void checkName(String name) {
+        try {
+            var unused = Key.of(name);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("A job's name follows the rules of a key. " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the id of a job's record. Keys that look alike share their jobs. */
+    public static String idOf(Key key, String name) {
+        return SharedRecord.nameOf(
+                HEAD + " " + key.normal() + "\n" + Key.of(name).normal());
+    }
+
+    /** Names a job in messages. */
+    public static String label(Key key, String name) {
+        return key.toString().equals(name) ? name : key + "/" + name;
+    }
+
+    public String id() {
+        return idOf(key, name);
+    }
+
+    public JobRecord withDue(long tick) {
+        return new JobRecord(key, name, schedule, term, ending, tick, retryAt, lastSuccess, owed, history);
+    }
+
+    public JobRecord withRetryAt(long time) {
+        return new JobRecord(key, name, schedule, term, ending, due, time, lastSuccess, owed, history, waited);
+    }
+
+    public JobRecord withWaited(long until) {
+        return new JobRecord(key, name, schedule, term, ending, due, retryAt, lastSuccess, owed, history, until);
+    }
+
+    public JobRecord by(long token, Ending how, String ofSchedule) {
+        return new JobRecord(key, name, ofSchedule, token, how, due, retryAt, lastSuccess, owed, history, waited);
+    }
+
+    /** The run that has begun and was not seen to end. */
+    public Optional<RunRecord> open() {
+        return history.stream().filter(RunRecord::isOpen).findFirst();
+    }
+
+    /** The latest run that nobody has asked for by hand. */
+    public Optional<RunRecord> lastRunOfATick() {
+        return history.stream()
+                .filter(each -> !each.byHand() && each.attempt() > 0)
+                .findFirst();
+    }
+
+    /** Adds an entry. Ticks that did not run join the newest entry if that has the same reason. */
+    public JobRecord with(RunRecord entry) {
+        List<RunRecord> next = new ArrayList<>(history);
+        RunRecord newest = next.isEmpty() ? null : next.get(0);
+        if (newest != null && continues(newest, entry)) {
+            next.set(0, Entries.joined(newest, entry));
+        } else {
+            next.add(0, entry);
+        }
+        return withHistory(next, entry);
+    }
+
+    private static boolean continues(RunRecord older, RunRecord newer) {
+        return older.attempt() == 0
+                && newer.attempt() == 0
+                && !older.byHand()
+                && !newer.byHand()
+                && older.outcome() == newer.outcome()
+                && older.token() == newer.token()
+                && older.detail().equals(newer.detail());
+    }
+
+    /** Replaces the {@link #open()} run. */
+    public JobRecord withOpenAs(RunRecord entry) {
+        List<RunRecord> next = new ArrayList<>(history);
+        next.replaceAll(each -> each.isOpen() ? entry : each);
+        return withHistory(next, entry);
+    }
+
+    JobRecord withOpenAsLost() {
+        return open().map(run -> withOpenAs(Entries.ended(run, Outcome.LOST, NEVER, "its term ended first")))
+                .orElse(this);
+    }
+
+    private JobRecord withHistory(List<RunRecord> entries, RunRecord changed) {
+        while (entries.size() > MOST_ENTRIES) {
+            dropOldest(entries);
+        }
+        if (changed.outcome() == Outcome.SUCCEEDED) {
+            return new JobRecord(
+                    key, name, schedule, term, ending, due, retryAt, Optional.of(changed), NEVER, entries, waited);
+        }
+        long since = changed.byHand() || changed.outcome() == Outcome.SKIPPED
+                ? owed
+                : Math.min(owed, changed.tick().toEpochMilli());
+        return new JobRecord(key, name, schedule, term, ending, due, retryAt, lastSuccess, since, entries, waited);
+    }
+
+    /** An open run stays, or a successor would not know that it was lost. */
+    private static void dropOldest(List<RunRecord> entries) {
+        int last = entries.size() - 1;
+        entries.remove(entries.get(last).isOpen() && last > 0 ? last - 1 : last);
+    }
+
+    /** Whether a tick is {@code slack} past its time, or was skipped for a run that still goes on. */
+    public boolean isOverdue(long now, long slack) {
+        RunRecord open = open().orElse(null);
+        if (open == null) {
+            return ending != Ending.PAUSED && now - slack > waitsSince(now);
+        }
+        if (open.outcome() == Outcome.TIMED_OUT || history.get(0).outcome() == Outcome.SKIPPED) {
+            return true;
+        }
+        long usual = lastSuccess.map(Entries::millisOf).orElse(0L); // a delay begins only when the run has ended
+        return now - slack - 2 * usual > due;
+    }
+
+    /** A job that waits for its group keeps only its latest tick, but has waited since the first one. */
+    private long waitsSince(long now) {
+        boolean isBehind =
+                due <= now && !history.isEmpty() && history.get(0).detail().equals(BEHIND_ITS_GROUP);
+        return isBehind ? history.get(0).tick().toEpochMilli() : due;
+    }
+
+    /** Returns the status as this record shows it. {@code slack} is how late a tick may be before it counts as overdue. */
+    public JobStatus status(long now, long slack, boolean stored, Optional<String> problem, Map<Outcome, Long> counts) {
+        boolean isWaiting = due <= now && open().isEmpty();
+        return new JobStatus(
+                key,
+                name,
+                schedule,
+                instant(due),
+                lastSuccess.flatMap(RunRecord::ended),
+                instant(isWaiting ? Math.min(owed, due) : owed),
+                isOverdue(now, slack),
+                stored,
+                problem,
+                history,
+                counts);
+    }
+
+    private static Optional<Instant> instant(long millis) {
+        return millis == NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+
+    /** Shortens a schedule's name or a detail, so that a record has room for its history. Different texts stay different. */
+    public static String fitted(String words) {
+        String line = words.replaceAll("[^\\x20-\\x7e]", "?");
+        return line.equals(words) && line.length() <= LONGEST_WORDS
+                ? line
+                : line.substring(0, Math.min(line.length(), LONGEST_WORDS - 12)) + "... "
+                        + SharedRecord.nameOf(words).substring(0, 8);
+    }
+
+    /** Writes this record, without as many of its oldest entries as it takes to fit. */
+    public String content() {
+        String head = MessageCodec.message(
+                        HEAD,
+                        key.toString(),
+                        name,
+                        schedule,
+                        Long.toString(term),
+                        word(ending),
+                        word(due),
+                        word(retryAt),
+                        word(owed),
+                        word(waited))
+                + lastSuccess.map(run -> ";" + write(SUCCESS, run)).orElse("");
+        List<RunRecord> entries = new ArrayList<>(history);
+        while (true) {
+            StringBuilder text = new StringBuilder(head);
+            entries.forEach(each -> text.append(';').append(write(ENTRY, each)));
+            if (text.length() <= LONGEST_CONTENT || entries.isEmpty()) {
+                return text.toString();
+            }
+            dropOldest(entries);
+        }
+    }
+
+    private static String write(String first, RunRecord entry) {
+        return MessageCodec.message(
+                first,
+                word(entry.tick().toEpochMilli()),
+                word(entry.lastTick().toEpochMilli()),
+                Long.toString(entry.ticks()),
+                word(entry.outcome()),
+                Integer.toString(entry.attempt()),
+                entry.byHand() ? "hand" : "tick",
+                entry.node(),
+                Long.toString(entry.token()),
+                word(entry.began().map(Instant::toEpochMilli).orElse(NEVER)),
+                word(entry.ended().map(Instant::toEpochMilli).orElse(NEVER)),
+                entry.detail());
+    }
+
+    private static String word(long millis) {
+        return millis == NEVER ? "-" : Long.toString(millis);
+    }
+
+    private static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether {@code text} is meant as the record of a job. */
+    public static boolean isOne(String text) {
+        return text.startsWith(HEAD + " ");
+    }
+
+    /** Reads a {@link #content()}, with or without its stamp. Empty if it is damaged, or is not the record of a job. */
+    public static Optional<JobRecord> parse(String text) {
+        List<RunRecord> history = read(text, ENTRY, JobRecord::entry);
+        Optional<RunRecord> success =
+                read(text, SUCCESS, JobRecord::entry).stream().findFirst();
+        List<JobRecord> heads = read(text, HEAD, words -> {
+            checkName(words[2]);
+            return new JobRecord(
+                    Key.parse(words[1]),
+                    words[2],
+                    printable(words[3]),
+                    Long.parseLong(words[4]),
+                    Ending.valueOf(words[5].toUpperCase(Locale.ROOT)),
+                    millis(words[6]),
+                    millis(words[7]),
+                    success,
+                    millis(words[8]),
+                    history,
+                    words.length > 9 ? millis(words[9]) : 0);
+        });
+        return heads.stream().findFirst();
+    }
+
+    private static <T> List<T> read(String text, String first, Function<String[], T> reader) {
+        Function<String[], @Nullable T> chosen = words -> words[0].equals(first) ? reader.apply(words) : null;
+        return MessageCodec.read(text, chosen);
+    }
+
+    private static RunRecord entry(String[] words) {
+        return new RunRecord(
+                Instant.ofEpochMilli(millis(words[1])),
+                Instant.ofEpochMilli(millis(words[2])),
+                Long.parseLong(words[3]),
+                Outcome.valueOf(words[4].toUpperCase(Locale.ROOT)),
+                Integer.parseInt(words[5]),
+                words[6].equals("hand"),
+                printable(words[7]),
+                Long.parseLong(words[8]),
+                instant(millis(words[9])),
+                instant(millis(words[10])),
+                printable(words[11]));
+    }
+
+    private static String printable(String word) {
+        MessageCodec.check(word);
+        return word;
+    }
+
+    /** Refuses times outside the years 1970 to 9999, so that no arithmetic overflows. */
+    private static long millis(String word) {
+        long millis = word.equals("-") ? NEVER : Long.parseLong(word);
+        if (millis < 0 || (millis > Ticks.END_OF_TIME && !word.equals("-"))) {
+            throw new IllegalArgumentException(word);
+        }
+        return millis;
+    }
+}

@@ -1,0 +1,62 @@
+package dev.highlander.internal.job.record;
+
+import dev.highlander.lock.Key;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.spi.OutputStore;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The end of the output of one start of a job. The bytes are raw, and may hold secrets and escape sequences.
+ *
+ * @param token the token of the start's term
+ * @param saved when the agent took this copy
+ */
+@SuppressWarnings("ArrayRecordComponent") // nobody compares or changes it
+public record LastOutput(String node, long token, Instant began, Instant saved, byte[] bytes) {
+    private static final int LONGEST_TRACE = 65_536;
+
+    /** Returns the start of a stack trace as an output. */
+    public static LastOutput of(String node, long token, Instant began, Throwable thrown) {
+        StringWriter trace = new StringWriter();
+        thrown.printStackTrace(new PrintWriter(trace));
+        String text = trace.getBuffer().substring(0, Math.min(trace.getBuffer().length(), LONGEST_TRACE));
+        return new LastOutput(node, token, began, began, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the stored form: a line that describes the output, and then its bytes. */
+    public byte[] encoded() {
+        byte[] head = (token + " " + began + " " + saved + " " + node + "\n").getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(head.length + bytes.length)
+                .put(head)
+                .put(bytes)
+                .array();
+    }
+
+    /** Reads the output of {@code key}. Throws {@link LocksUnavailableException} if that fails. */
+    public static Optional<LastOutput> read(OutputStore store, Key key) {
+        try {
+            return store.read(key).map(LastOutput::decoded);
+        } catch (IndexOutOfBoundsException | NumberFormatException | DateTimeParseException e) {
+            throw new LocksUnavailableException(
+                    "The kept output of " + key + " is damaged. The job's next output replaces it.", e);
+        }
+    }
+
+    private static LastOutput decoded(byte[] all) {
+        int end = new String(all, StandardCharsets.ISO_8859_1).indexOf('\n');
+        String[] head = new String(all, 0, end, StandardCharsets.UTF_8).split(" ", 4);
+        return new LastOutput(
+                head[3],
+                Long.parseLong(head[0]),
+                Instant.parse(head[1]),
+                Instant.parse(head[2]),
+                Arrays.copyOfRange(all, end + 1, all.length));
+    }
+}

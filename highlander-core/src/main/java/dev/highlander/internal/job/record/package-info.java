@@ -1,0 +1,7 @@
+/**
+ * The records of jobs.
+ */
+@NullMarked
+package dev.highlander.internal.job.record;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,222 @@
+package dev.highlander.internal.job.request;
+
+import dev.highlander.internal.job.JobLog;
+import dev.highlander.internal.job.JobStorage;
+import dev.highlander.internal.job.RunNowMessage;
+import dev.highlander.internal.job.RunNowMessage.Find;
+import dev.highlander.internal.job.RunNowMessage.Kept;
+import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.record.AgentRecords;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Node;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.Visitors;
+import dev.highlander.supervisor.CheckReturnValue;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * The jobs of a whole namespace, read from the store and from the nodes that store nothing. Reading blocks, and throws
+ * {@link LocksUnavailableException} if the store fails, or if there is none and the nodes can't be asked.
+ *
+ * @param stored whether a store was read
+ * @param unasked says which setting would store records, if there is no store because nobody has asked for one
+ * @param gaps sentences that say why jobs may be missing
+ * @param hasAgents whether the store shows that the namespace has had an agent
+ * @param damaged the keys under which the records that can't be read are listed
+ */
+public record History(
+        List<JobStatus> jobs,
+        boolean stored,
+        Optional<Problem> unasked,
+        List<String> gaps,
+        boolean hasAgents,
+        Set<Key> damaged) {
+    private static final System.Logger LOG = System.getLogger("dev.highlander");
+    /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
+    private static final int BATCH = 40;
+
+    /** Reads for a visitor. */
+    public static History read(LockService service, KeyDirectory directory) throws InterruptedException {
+        return read(service, directory, Optional.empty());
+    }
+
+    /** Reads for a visitor that may have a snapshot already. */
+    public static History read(LockService service, KeyDirectory directory, Optional<DirectorySnapshot> known)
+            throws InterruptedException {
+        Reader reader = new Reader(service::visitJobRecords);
+        if (reader.unstored.isPresent() || !service.guardsTextsLikeNotes()) {
+            reader.askNodes(() -> {
+                DirectorySnapshot snapshot = known.isPresent() ? known.get() : DirectorySnapshot.of(directory);
+                return service.visit((nodes, notes, patience) ->
+                        reader.poll(new Requester(nodes, notes, "", Node.here().name(), patience), snapshot));
+            });
+        }
+        return reader.history(Time.system());
+    }
+
+    /**
+     * Reads only the store, which takes no wait for nodes. An absent store is not a gap here: most namespaces have no jobs, and SQL
+     * databases do not tell a missing table from a forbidden one.
+     */
+    public static History readStored(LockService service) throws InterruptedException {
+        return new Reader(service::visitJobRecords).history(Time.system());
+    }
+
+    /** Reads for a node. {@code own} are the jobs that it has open; it knows more of them than their records say. */
+    public static History read(Locks locks, List<JobStatus> own, Optional<DirectorySnapshot> known)
+            throws InterruptedException {
+        Visitors.firstCondition(locks);
+        Reader reader = new Reader(RecordAccess.of(locks));
+        reader.askNodes(() ->
+                reader.poll(Requester.of(locks, ""), known.isPresent() ? known.get() : DirectorySnapshot.of(locks)));
+        reader.known.own(own);
+        return reader.history(locks.time());
+    }
+
+    /**
+     * Selects jobs by key and by name. A removed job is selected only by its key. A damaged record among the others becomes a gap, because
+     * it may be a wanted job's.
+     */
+    @CheckReturnValue
+    public History only(Optional<Key> key, Optional<Key> name) {
+        List<JobStatus> wanted = new ArrayList<>();
+        List<String> more = new ArrayList<>(gaps);
+        for (JobStatus job : jobs) {
+            if (matches(key, job.key()) && matches(name, Key.of(job.name())) && (key.isPresent() || !isRemoved(job))) {
+                wanted.add(job);
+            } else if (damaged.contains(job.key())) {
+                job.problem().ifPresent(more::add);
+            }
+        }
+        return new History(wanted, stored, unasked, more, hasAgents, damaged);
+    }
+
+    /** Whether the job has left the file of the agent that held it last. */
+    public static boolean isRemoved(JobStatus job) {
+        return job.schedule().equals(AgentRecords.REMOVED) && job.next().isEmpty();
+    }
+
+    /** Returns a question that suggests a known key or name for a mistyped one. It begins with a blank, or is empty. */
+    public String similar(Optional<Key> key, Optional<Key> name) {
+        List<JobStatus> ofKey = only(key, Optional.empty()).jobs();
+        List<String> known = ofKey.isEmpty()
+                ? jobs.stream().map(job -> job.key().toString()).toList()
+                : ofKey.stream().map(JobStatus::name).toList();
+        return (ofKey.isEmpty() ? key : name)
+                .map(wanted -> Sentences.similar(wanted.toString(), known))
+                .orElse("");
+    }
+
+    private static boolean matches(Optional<Key> wanted, Key given) {
+        return wanted.isEmpty() || wanted.get().normal().equals(given.normal());
+    }
+
+    /** Logs the gaps, for a caller that gets only the jobs. */
+    public List<JobStatus> jobsWithGapsLogged() {
+        gaps.forEach(gap -> LOG.log(Level.WARNING, "The history of jobs is incomplete. " + gap));
+        return jobs;
+    }
+
+    private interface Asking {
+        /** Returns the nodes that did not answer. */
+        List<String> ask() throws InterruptedException;
+    }
+
+    private static final class Reader {
+        final KnownJobs known = new KnownJobs();
+        final List<String> gaps = new ArrayList<>();
+        final Optional<Problem> unstored;
+
+        Reader(RecordAccess store) throws InterruptedException {
+            unstored = store.use(records -> {
+                Optional<Problem> absence = records.absence();
+                if (absence.isEmpty()) {
+                    records.readAll().forEach(known::stored);
+                }
+                return absence;
+            });
+        }
+
+        void askNodes(Asking asking) throws InterruptedException {
+            unstored.filter(JobLog::isUnwanted).ifPresent(why -> gaps.add("The stored jobs can't be read. " + why));
+            try {
+                List<String> silent = asking.ask();
+                if (unstored.isPresent()) {
+                    Sentences.silence(silent).ifPresent(gaps::add);
+                }
+            } catch (UnsupportedOperationException e) {
+                if (unstored.isPresent()) {
+                    gaps.add(
+                            "This lock service stores no records and carries no messages, so other nodes can't be asked.");
+                }
+            } catch (LocksUnavailableException e) {
+                if (unstored.isPresent()) {
+                    throw e;
+                }
+                gaps.add("Nodes that store no records can't be asked. " + e.getMessage());
+            }
+        }
+
+        List<String> poll(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
+            String call = UUID.randomUUID().toString();
+            Requester.Poll list = requester.poll(
+                    List.of(RunNowMessage.write(new Find(call, Optional.empty()))), snapshot, Optional.empty());
+            List<Offer> offers = Offer.in(list.texts(), call);
+            fetch(
+                    offers.stream()
+                            .filter(offer -> offer.kept() == Kept.TOLD)
+                            .map(offer -> JobRecord.idOf(offer.key(), offer.job()))
+                            .collect(Collectors.toCollection(LinkedHashSet::new)),
+                    requester,
+                    snapshot);
+            offers.forEach(offer -> known.offered(offer, unstored.map(Problem::toString)));
+            return list.nodes().silent();
+        }
+
+        /** Asks for the records in {@code missing}, and gives up when a whole batch stays unanswered twice. */
+        void fetch(Set<String> missing, Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
+            int inVain = 0;
+            while (!missing.isEmpty() && inVain < 2) {
+                List<String> questions = MessageCodec.texts(missing.stream()
+                        .limit(BATCH)
+                        .map(id -> JobStorage.question(id, Stamp.NONE))
+                        .toList());
+                int before = missing.size();
+                for (String text :
+                        requester.poll(questions, snapshot, Optional.empty()).texts()) {
+                    known.heard(text).ifPresent(missing::remove);
+                }
+                inVain = missing.size() < before ? 0 : inVain + 1;
+            }
+        }
+
+        History history(Time time) {
+            return new History(
+                    known.all(time.instant().toEpochMilli()),
+                    unstored.isEmpty(),
+                    unstored.filter(why -> !JobLog.isUnwanted(why)),
+                    List.copyOf(gaps),
+                    known.hasAgents(),
+                    known.damaged());
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package dev.highlander.internal.job.request;
+
+import dev.highlander.internal.job.RunNowMessage;
+import dev.highlander.internal.job.RunNowMessage.Kept;
+import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.record.AgentRecords;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Key;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Merges what the store and the nodes say about jobs. Of two records of one job, the later stamp wins. There is no I/O. */
+final class KnownJobs {
+    /** A reader knows neither the grace nor the lease of the nodes, so it allows for a takeover with their defaults. */
+    private static final long SLACK_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    private record Known(JobRecord record, Stamp stamp, boolean stored, Optional<String> problem) {}
+
+    private final Map<String, Known> byId = new HashMap<>();
+    private final Map<String, JobStatus> own = new HashMap<>();
+    /** The ids of the jobs that have left their job file, unless a node is known to have them. */
+    private final Set<String> removed = new HashSet<>();
+
+    private final Set<Key> damaged = new HashSet<>();
+    private boolean hasAgents;
+
+    /** Takes a text of the store. A text that can't be read becomes a job that is named after its id. */
+    void stored(String id, String text) {
+        if (text.equals(AgentRecords.AGENTS)) {
+            hasAgents = true;
+            return;
+        }
+        if (AgentRecords.isRemoved(text)) {
+            removed.add(id);
+        }
+        if (RunNowMessage.parse(text).stream().anyMatch(RunNowMessage.Start.class::isInstance)) {
+            return;
+        }
+        Known known = read(text, true)
+                .filter(each -> each.record.id().equals(id))
+                .orElseGet(() -> {
+                    String name = JobRecord.fitted(id);
+                    String problem = "The stored record " + name
+                            + " can't be read. It is damaged, or a later version wrote it. Delete it if no node uses it.";
+                    damaged.add(Key.of(name));
+                    return new Known(JobRecord.blank(Key.of(name), name), Stamp.NONE, true, Optional.of(problem));
+                });
+        byId.put(id, known);
+    }
+
+    boolean hasAgents() {
+        return hasAgents;
+    }
+
+    /** The keys under which the records that can't be read are listed. */
+    Set<Key> damaged() {
+        return Set.copyOf(damaged);
+    }
+
+    /** Takes any text that a node has sent. Returns the id of the record in it. */
+    Optional<String> heard(String text) {
+        Optional<Known> told = JobRecord.isOne(text) ? read(text, false) : Optional.empty();
+        told.ifPresent(known ->
+                byId.merge(known.record.id(), known, (one, other) -> other.stamp.isAfter(one.stamp) ? other : one));
+        return told.map(known -> known.record.id());
+    }
+
+    /** Takes a job that a node has, after all records. {@code whyUnread} says why the reader has read no store. */
+    void offered(Offer offer, Optional<String> whyUnread) {
+        JobRecord blank = JobRecord.blank(offer.key(), offer.job());
+        Known known = byId.getOrDefault(blank.id(), new Known(blank, Stamp.NONE, false, Optional.empty()));
+        removed.remove(blank.id());
+        boolean stored = offer.kept() == Kept.STORED;
+        Optional<String> problem = known.problem;
+        if (stored && whyUnread.isPresent()) {
+            problem = Optional.of(
+                    offer.node() + " stores the record, and this program can't read it. " + whyUnread.get());
+        } else if (offer.kept() == Kept.TOLD && known.record.term() == 0) {
+            problem = Optional.of(offer.node() + " has a record that has not arrived, or can't be read. Ask again.");
+        }
+        byId.put(blank.id(), new Known(known.record, known.stamp, known.stored || stored, problem));
+    }
+
+    /** Takes the jobs of the reader's own node. They add their counts and problems, and stand in for missing records. */
+    void own(List<JobStatus> jobs) {
+        jobs.forEach(job -> own.put(JobRecord.idOf(job.key(), job.name()), job));
+    }
+
+    private static Optional<Known> read(String text, boolean stored) {
+        return JobRecord.parse(text).map(record -> {
+            SharedRecord shared = SharedRecord.of(record.id(), text);
+            long parts = Stream.of(text.split(";", -1))
+                    .filter(part -> part.startsWith("job-run") || part.startsWith("job-success"))
+                    .count();
+            long unread =
+                    parts - record.history().size() - (record.lastSuccess().isPresent() ? 1 : 0);
+            Optional<String> problem = unread > 0
+                    ? Optional.of("The record has entries that can't be read (" + unread + " of " + parts
+                            + "). They are damaged, or a later version wrote them.")
+                    : Optional.empty();
+            return new Known(record, shared.stamp(), stored, problem);
+        });
+    }
+
+    /** All jobs, sorted by key and name. {@code now} is in milliseconds of the wall clock. */
+    List<JobStatus> all(long now) {
+        List<JobStatus> all = new ArrayList<>();
+        byId.forEach((id, each) -> {
+            Optional<JobStatus> here = Optional.ofNullable(own.get(id));
+            Optional<String> problem = each.problem.or(() -> here.flatMap(JobStatus::problem));
+            JobRecord record = removed.contains(id) && here.isEmpty()
+                    ? AgentRecords.unscheduled(each.record, AgentRecords.REMOVED)
+                    : each.record;
+            all.add(record.status(
+                    now,
+                    SLACK_MILLIS,
+                    each.stored,
+                    problem,
+                    here.map(JobStatus::counts).orElse(Map.of())));
+        });
+        own.entrySet().stream()
+                .filter(each -> !byId.containsKey(each.getKey()))
+                .forEach(each -> all.add(each.getValue()));
+        all.sort(Comparator.comparing((JobStatus each) -> each.key().toString()).thenComparing(JobStatus::name));
+        return all;
+    }
+}

@@ -1,0 +1,189 @@
+package dev.highlander.internal.job.request;
+
+import static dev.highlander.internal.job.RunNowHandler.isSame;
+
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.job.RunNowHandler;
+import dev.highlander.internal.job.RunNowMessage;
+import dev.highlander.internal.job.RunNowMessage.Answer;
+import dev.highlander.internal.job.RunNowMessage.Find;
+import dev.highlander.internal.job.RunNowMessage.Kept;
+import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.RunNowMessage.Proof;
+import dev.highlander.internal.job.RunNowMessage.Start;
+import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.schedule.ByHand;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.Requester;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Subscription;
+import dev.highlander.spi.LockService;
+import dev.highlander.spi.Visitors;
+import dev.highlander.time.Time;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Asks the holder of a key to run a job now, and waits for its answer on the calling thread.
+ *
+ * <p>The asker finds the holder, and takes its ticket. If the holder has a store, the asker writes the request there to prove its
+ * right. It then repeats one text until the {@link RunNowHandler} answers, and never asks a second holder.
+ */
+public final class RunNow {
+    private static final long ANSWER_NANOS = RunNowHandler.TICKET_NANOS / 2;
+    private static final long ROUND_NANOS = 1_000_000_000L;
+
+    private final Request request;
+    private final Key key;
+    private final RecordAccess store;
+    /** The asker's own jobs with this key. */
+    private final List<OpenJob> own;
+
+    private RunNow(Request request, RecordAccess store, List<OpenJob> open) {
+        this.request = request;
+        this.key = Key.parse(request.name());
+        this.store = store;
+        this.own = open.stream().filter(job -> isSame(job.key(), key)).toList();
+    }
+
+    /** Sends the request of a visitor. */
+    public static Receipt request(Request request, LockService service, Requester requester, DirectorySnapshot snapshot)
+            throws InterruptedException {
+        return new RunNow(request, service::visitJobRecords, List.of()).askHolder(requester, snapshot);
+    }
+
+    /** Carries out the request of a node that has the jobs {@code open}. The holder itself needs no right, and no messages. */
+    public static Receipt request(Request request, Locks locks, List<OpenJob> open, String asker)
+            throws InterruptedException {
+        RunNow asking = new RunNow(request, RecordAccess.of(locks), open);
+        List<OpenJob> here = asking.own.stream().filter(OpenJob::isHere).toList();
+        if (!here.isEmpty()) {
+            return asking.runHere(here, locks.node().name(), asker);
+        }
+        Requester requester = Requester.of(locks, asker);
+        Visitors.firstCondition(locks);
+        return asking.askHolder(requester, DirectorySnapshot.of(locks));
+    }
+
+    /** Returns the name of the requested job, or of the only one. */
+    private Optional<String> choose(List<String> names) {
+        if (request.job().isEmpty()) {
+            return names.size() == 1 ? Optional.of(names.get(0)) : Optional.empty();
+        }
+        Key wanted = Key.of(request.job().get());
+        return names.stream().filter(name -> isSame(Key.of(name), wanted)).findFirst();
+    }
+
+    private Receipt runHere(List<OpenJob> here, String node, String asker) throws InterruptedException {
+        List<String> names = here.stream().map(job -> job.spec().name()).toList();
+        String name = choose(names).orElse(null);
+        if (name == null) {
+            return RunNowReceipts.noSuchJob(request, names);
+        }
+        OpenJob job = here.get(names.indexOf(name));
+        BlockingQueue<ByHand> answer = new LinkedBlockingQueue<>();
+        job.runNow(asker).thenAccept(answer::add);
+        ByHand how = answer.poll(ANSWER_NANOS, TimeUnit.NANOSECONDS);
+        return how == null
+                ? RunNowReceipts.silent(job.label(), node, false)
+                : RunNowReceipts.of(job.label(), node, Verdict.of(how), "");
+    }
+
+    private Receipt askHolder(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
+        String call = UUID.randomUUID().toString();
+        List<String> question = List.of(RunNowMessage.write(new Find(call, Optional.of(key))));
+        List<Offer> offers =
+                Offer.in(requester.poll(question, snapshot, Optional.of(key)).texts(), call);
+        List<Offer> held = offers.stream()
+                .filter(offer -> offer.here() && isSame(offer.key(), key))
+                .toList();
+        if (held.isEmpty()) {
+            return RunNowReceipts.noHolder(key, offers, requester.inquire(request, snapshot));
+        }
+        List<String> names = held.stream().map(Offer::job).distinct().toList();
+        String name = choose(names).orElse(null);
+        if (name == null) {
+            return RunNowReceipts.noSuchJob(request, names);
+        }
+        Offer latest = held.stream()
+                .filter(offer -> offer.job().equals(name))
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+        return start(latest, requester);
+    }
+
+    private Receipt start(Offer offer, Requester requester) throws InterruptedException {
+        String id = JobRecord.idOf(key, offer.job());
+        Start stored = new Start(offer.call(), offer.ticket(), key, offer.job(), Proof.RECORD, requester.asker());
+        Optional<String> whyNotStored = offer.kept() == Kept.STORED ? write(stored) : Optional.of("");
+        Proof otherwise = own.stream().anyMatch(job -> job.id().equals(id)) ? Proof.JOB : Proof.NONE;
+        Start start = whyNotStored.isEmpty()
+                ? stored
+                : new Start(offer.call(), offer.ticket(), key, offer.job(), otherwise, requester.asker());
+
+        Answer answer = await(start, requester).orElse(null);
+        boolean isAccepted = answer != null && answer.verdict().isAccepted();
+        boolean isWithdrawn = !isAccepted && whyNotStored.isEmpty() && withdraw(stored);
+        String label = JobRecord.label(offer.key(), offer.job());
+        if (answer == null) {
+            return RunNowReceipts.silent(label, offer.node(), isWithdrawn);
+        }
+        String detail = answer.verdict() == Verdict.NEEDS_RECORD ? whyNotStored.orElse("") : answer.detail();
+        return RunNowReceipts.of(label, offer.node(), answer.verdict(), detail);
+    }
+
+    /** Stores the request in place of an earlier one. Returns why that was not possible. */
+    private Optional<String> write(Start start) throws InterruptedException {
+        String id = start.recordId();
+        try {
+            return store.use(records -> records.absence().map(Object::toString).or(() -> {
+                String earlier = records.read(List.of(id)).getOrDefault(id, "");
+                return records.replace(id, earlier, RunNowMessage.write(start))
+                        ? Optional.empty()
+                        : Optional.of("Another request for this job came at the same time. Ask again.");
+            }));
+        } catch (LocksUnavailableException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns true if the holder has not taken the request, and never will. */
+    private boolean withdraw(Start start) throws InterruptedException {
+        try {
+            return store.use(records -> records.replace(start.recordId(), RunNowMessage.write(start), ""));
+        } catch (LocksUnavailableException e) {
+            return false; // the record stays, and is useless once its ticket has expired
+        }
+    }
+
+    private static Optional<Answer> await(Start start, Requester requester) throws InterruptedException {
+        BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+        Subscription subscription = requester
+                .nodes()
+                .listen(text -> RunNowMessage.parse(text).stream()
+                        .flatMap(each -> each instanceof Answer answer ? Stream.of(answer) : Stream.empty())
+                        .filter(answer -> answer.call().equals(start.call()))
+                        .forEach(answers::add));
+        try {
+            long end = Time.plus(Time.system().nanos(), ANSWER_NANOS);
+            Answer answer = null;
+            while (answer == null && Time.system().nanos() < end) {
+                requester.nodes().send(RunNowMessage.write(start));
+                answer = answers.poll(ROUND_NANOS, TimeUnit.NANOSECONDS);
+            }
+            return Optional.ofNullable(answer);
+        } finally {
+            subscription.close();
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package dev.highlander.internal.job.schedule;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+
+/** Reads one field of a {@link Cron}: a list of values, ranges and steps. */
+enum CronField {
+    MINUTE("minute", 0, 59, ""),
+    HOUR("hour", 0, 23, ""),
+    DAY("day of month", 1, 31, ""),
+    MONTH("month", 1, 12, "jan feb mar apr may jun jul aug sep oct nov dec"),
+    WEEKDAY("day of week", 0, 7, "sun mon tue wed thu fri sat");
+
+    private final String label;
+    private final int least;
+    private final int most;
+    private final String names;
+
+    CronField(String label, int least, int most, String names) {
+        this.label = label;
+        this.least = least;
+        this.most = most;
+        this.names = names;
+    }
+
+    /** @throws IllegalArgumentException with the rest of a message whose subject is the expression */
+    BitSet parse(String field) {
+        BitSet values = new BitSet();
+        for (String item : field.split(",", -1)) {
+            if (item.isEmpty()) {
+                throw wrong(field, "Remove the comma that has no value beside it.");
+            }
+            add(item, values);
+        }
+        return values;
+    }
+
+    private void add(String item, BitSet values) {
+        String[] rangeAndStep = item.split("/", 2);
+        String[] ends = rangeAndStep[0].split("-", 2);
+        boolean isAll = rangeAndStep[0].equals("*");
+        int first = isAll ? least : value(ends[0], item);
+        int last = isAll ? most : value(ends[ends.length - 1], item);
+        if (this == WEEKDAY && first > 0 && last == 0) {
+            last = 7; // fri-sun
+        }
+        if (first > last) {
+            throw wrong(item, "A range runs upwards, so write " + first + "-" + most + "," + least + "-" + last + ".");
+        }
+        int step = rangeAndStep.length == 1 ? 1 : number(rangeAndStep[1]);
+        int longestStep = most - least + 1;
+        if (step < 1 || step > longestStep) {
+            throw wrong(item, "Use a step from 1 to " + longestStep + ", or a fixed rate for a longer period.");
+        }
+        if (rangeAndStep.length == 2 && ends.length == 1 && !isAll) {
+            throw wrong(item, "A step needs a range, so write " + first + "-" + most + "/" + step + ".");
+        }
+        for (int value = first; value <= last; value += step) {
+            values.set(value);
+        }
+    }
+
+    private int value(String word, String item) {
+        List<String> known = names.isEmpty() ? List.of() : List.of(names.split(" ", -1));
+        String lower = word.toLowerCase(Locale.ROOT);
+        int value = known.contains(lower) ? least + known.indexOf(lower) : number(word);
+        if (value >= least && value <= most) {
+            return value;
+        }
+        if (word.equals("?")) {
+            throw wrong(item, "Only Spring and Quartz know ?, so write * instead.");
+        }
+        if ((this == DAY || this == WEEKDAY) && lower.matches("(\\d*|mon|tue|wed|thu|fri|sat|sun)(l|w|lw|#\\d*)")) {
+            throw wrong(
+                    item,
+                    "Only Spring and Quartz know L, W and #, so name all days that may match, and let the job check the date.");
+        }
+        String orNames = known.isEmpty() ? "" : ", or " + known.get(0) + " to " + known.get(known.size() - 1);
+        throw wrong(item, "Use " + least + " to " + most + orNames + ".");
+    }
+
+    /** Returns -1 for anything but a small number. */
+    private static int number(String word) {
+        return word.matches("\\d{1,9}") ? Integer.parseInt(word) : -1;
+    }
+
+    private IllegalArgumentException wrong(String typed, String remedy) {
+        return new IllegalArgumentException("has \"" + typed + "\" as its " + label + ". " + remedy);
+    }
+}

@@ -1,0 +1,420 @@
+package dev.highlander.internal.job.schedule;
+
+import static dev.highlander.internal.job.record.JobRecord.NEVER;
+
+import dev.highlander.internal.job.record.Entries;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.JobRecord.Ending;
+import dev.highlander.internal.job.record.Ticks;
+import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.job.Schedule.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when one job runs during one term. Events and the wall clock go in, actions come out. Call {@link #held} before each event,
+ * and {@link #step} after it and at {@link #wakeAt}. {@link Takeover} decides where the term begins, and {@link Backlog} which ticks do
+ * not run.
+ *
+ * <ul>
+ *   <li>A run starts only after the record of its beginning is written. So a tick begins at most once.
+ *   <li>A term writes the record as soon as it has read it. After that, no write of an earlier term can succeed.
+ *   <li>A term that has met the write of a later one writes no more.
+ *   <li>While the key is uncertain, no tick begins or is accounted for. Another node may be running it.
+ *   <li>Nothing begins until the previous run was seen to end, even if it has timed out.
+ *   <li>A stopping term leaves the tick that is due to its successor.
+ * </ul>
+ *
+ * <p>This class is not final, so that tests can drop each rule.
+ */
+public class JobMachine {
+    private static final long READ_AGAIN_MILLIS = 500;
+    /** A write that takes no longer than this, or than the lease, has met no outage. Lock files have no lease. */
+    private static final long SLOW_WRITE_MILLIS = 5000;
+
+    private final JobTerm term;
+    private final Takeover takeover;
+    private final Backlog backlog;
+    private final boolean isDelay;
+    private final List<JobAction> actions = new ArrayList<>();
+    /** Outcomes that a late write of an earlier term may still disprove. They are reported after this term's first write. */
+    private final List<JobAction> unconfirmed = new ArrayList<>();
+
+    private long readAt = 0;
+    /** The end of the wait for a better record; {@link JobRecord#NEVER} before the first read. */
+    private long patientUntil = NEVER;
+
+    private @Nullable Found found;
+    private @Nullable JobRecord record;
+    private boolean dirty;
+    private boolean writing;
+    private boolean hasWritten;
+
+    private boolean isHeld;
+    private boolean isAbandoned;
+    private boolean isSuperseded;
+    private @Nullable Ending stopping;
+
+    private @Nullable Asked asked;
+    private @Nullable Beginning beginning;
+    private @Nullable RunRecord running;
+
+    private long waitingSince = NEVER;
+    private long endedAt;
+    private long lastNow;
+    private boolean hasClockGoneBack;
+
+    private record Asked(long at, String by) {}
+
+    /** A run that waits for its write. {@code before} is the record without it, and its lateness counts from {@code time}. */
+    private record Beginning(RunRecord run, JobRecord before, long time) {}
+
+    public JobMachine(JobTerm term) {
+        this(term, new Takeover(term), new Backlog(term));
+    }
+
+    JobMachine(JobTerm term, Takeover takeover, Backlog backlog) {
+        this.term = term;
+        this.takeover = takeover;
+        this.backlog = backlog;
+        this.isDelay = term.spec().schedule().kind() == Kind.DELAY;
+    }
+
+    /** Says whether this node certainly holds the key. */
+    public void held(boolean isCertain) {
+        isHeld = isCertain;
+    }
+
+    /** Answers a read. Without a store, also call this for each record that another node tells. */
+    public void found(Found what, long now) {
+        if (record != null || isAbandoned) {
+            return;
+        }
+        patientUntil = Math.min(patientUntil, now + waitFor(what));
+        if (now < patientUntil) {
+            readAt = patientUntil;
+        } else if (!isHeld) {
+            readAt = now + READ_AGAIN_MILLIS;
+        } else {
+            readAt = NEVER;
+            adopt(what, now);
+        }
+    }
+
+    /**
+     * The record of a later term means that this term is over, or that tokens have fallen. If the key is still held a lease later,
+     * they have fallen.
+     */
+    long waitFor(Found what) {
+        if (what.stored()) {
+            return what.record().filter(this::isOfLaterTerm).isPresent() ? term.lease() : 0;
+        }
+        return takeover.isComplete(what) || term.spec().schedule().isAnewEachTerm() ? 0 : term.answer();
+    }
+
+    boolean isOfLaterTerm(JobRecord other) {
+        return other.term() > term.token();
+    }
+
+    private void adopt(Found what, long now) {
+        found = what;
+        unconfirmed.clear();
+        change(takeover.adopt(what, now, unconfirmed));
+        backlog.restart(present(), now);
+    }
+
+    /** Answers a write. {@code mayBegin} is false if the table of 0.2.0 has refused the tick that waits for it. */
+    public void written(boolean mayBegin, long now) {
+        writing = false;
+        hasWritten = true;
+        actions.addAll(unconfirmed);
+        unconfirmed.clear();
+        Beginning next = beginning;
+        if (next == null) {
+            return;
+        }
+        if (!mayBegin) {
+            takeBackBeginning();
+            leaveToOthers(next.run.tick().toEpochMilli());
+        } else if (mayStart(next.time, now) && !isStale(next.run, now)) {
+            beginning = null;
+            running = next.run;
+            actions.add(new JobAction.Start(next.run));
+        } else {
+            takeBackBeginning();
+        }
+    }
+
+    /** A write may take long, so the reasons for a run are checked again. */
+    boolean mayStart(long time, long now) {
+        return isHeld && !backlog.isTooLate(time, now);
+    }
+
+    /** After an outage of the store, a later tick may be due, and the record would show a wrong beginning. */
+    boolean isStale(RunRecord run, long now) {
+        return now - run.began().orElseThrow().toEpochMilli() > Math.max(term.lease(), SLOW_WRITE_MILLIS);
+    }
+
+    /** Answers a write that found another record than the one it expected. */
+    public void conflict(Optional<JobRecord> stored, long now) {
+        writing = false;
+        takeBackBeginning();
+        if (stored.filter(this::isOfLaterTerm).isPresent()) {
+            actions.add(new JobAction.Superseded(stored.get().term()));
+            isSuperseded = true;
+            abandon(true);
+        } else if (!hasWritten) { // a write of an earlier term has arrived late
+            adopt(new Found(true, stored, Objects.requireNonNull(found).former()), now);
+        } else {
+            actions.add(new JobAction.Warn("had its record changed by somebody else. This node writes it again."));
+            dirty = true;
+            stored.filter(other -> other.term() != term.token()).ifPresent(other -> {
+                leaveToOthers(Math.min(other.due() - 1, now));
+                change(present().withRetryAt(other.retryAt() == present().retryAt() ? other.retryAt() : NEVER));
+            });
+        }
+    }
+
+    private void leaveToOthers(long until) {
+        change(term.pass(present(), until, Outcome.UNKNOWN, "another node may have begun it", actions));
+    }
+
+    private void takeBackBeginning() {
+        Beginning undone = beginning;
+        if (undone != null) {
+            if (undone.run.byHand()) {
+                asked = new Asked(undone.time, undone.run.detail());
+            }
+            beginning = null;
+            change(undone.before);
+        }
+    }
+
+    /** Reports that the run has reached its time limit. It has not ended. */
+    public void timedOut() {
+        RunRecord run = running;
+        if (run != null) {
+            running = Entries.ended(run, Outcome.TIMED_OUT, NEVER, "");
+            actions.add(new JobAction.Account(running));
+            change(present().withOpenAs(running));
+        }
+    }
+
+    public void ended(Outcome outcome, String detail, long now) {
+        RunRecord run = Objects.requireNonNull(running);
+        boolean timedOut = run.outcome() == Outcome.TIMED_OUT;
+        if (stopping == null && isHeld) {
+            change(backlog.settle(present(), run, now, actions));
+        }
+        running = null;
+        endedAt = now;
+        waitingSince = NEVER;
+        RunRecord entry = Entries.ended(run, timedOut ? Outcome.TIMED_OUT : outcome, now, timedOut ? "" : detail);
+        if (!timedOut) {
+            actions.add(new JobAction.Account(entry));
+        }
+        change(present().withOpenAs(entry));
+        if (!run.byHand()) {
+            JobRecord next = isDelay ? present().withDue(term.ticks().after(now)) : present();
+            change(next.withRetryAt(term.retryAt(entry, now)));
+        }
+    }
+
+    /** Asks for a run outside the schedule. */
+    public ByHand runNow(String asker, Turn turn, long now) {
+        if (stopping != null) {
+            return ByHand.NOT_HERE;
+        }
+        if (asked != null) {
+            return ByHand.ALREADY_WAITS;
+        }
+        asked = new Asked(now, "asked by " + asker);
+        return turn.and(turn()) == Turn.FREE ? ByHand.BEGINS : ByHand.WAITS;
+    }
+
+    /** Begins an orderly stop. A run whose record is being written still starts. */
+    public void stop(boolean paused, long now) {
+        if (stopping == null && record != null && beginning == null && isHeld) {
+            update(backlog.handOver(backlog.settle(present(), running, now, reports())));
+        }
+        stopping = paused ? Ending.PAUSED : Ending.STOPPED;
+    }
+
+    /**
+     * Ends this machine at once. Nothing starts any more. A record never says that its term has stopped if the term {@code mayGoOn}
+     * with another machine, as after a restart in place.
+     */
+    public void abandon(boolean mayGoOn) {
+        isAbandoned = true;
+        stopping = stopping != null ? stopping : mayGoOn ? Ending.OPEN : Ending.STOPPED;
+        takeBackBeginning();
+        readAt = NEVER;
+    }
+
+    /** Returns all actions that are due. */
+    public List<JobAction> step(Turn turn, long now) {
+        if (now < lastNow) {
+            followTheClockBack(now);
+        }
+        lastNow = now;
+        if (now >= readAt) {
+            readAt = NEVER;
+            actions.add(new JobAction.Read());
+        }
+        if (stopping != null) {
+            close(stopping);
+        } else if (record != null && beginning == null && isHeld) {
+            plan(turn, now);
+        }
+        if (dirty && !writing && mayWrite()) {
+            dirty = false;
+            writing = true;
+            actions.add(new JobAction.Write(
+                    present(), Optional.ofNullable(beginning).map(Beginning::run)));
+        }
+        List<JobAction> due = List.copyOf(actions);
+        actions.clear();
+        return due;
+    }
+
+    boolean mayWrite() {
+        return !isSuperseded;
+    }
+
+    private void followTheClockBack(long now) {
+        long jump = lastNow - now;
+        readAt = readAt == NEVER ? NEVER : readAt - jump;
+        patientUntil = patientUntil == NEVER ? NEVER : patientUntil - jump;
+        endedAt = Math.min(endedAt, now);
+        hasClockGoneBack = true;
+    }
+
+    private void close(Ending how) {
+        if (beginning == null) {
+            dropRequest("its term ended first");
+        }
+        if (record != null && turn() == Turn.FREE && present().ending() != how) {
+            record = present().by(term.token(), how, term.schedule());
+            dirty |= how == Ending.PAUSED || !Objects.requireNonNull(found).stored(); // a store is proof without it
+        }
+    }
+
+    private void dropRequest(String why) {
+        Asked request = asked;
+        if (request != null) {
+            asked = null;
+            RunRecord entry =
+                    Entries.notRun(Ticks.Span.of(request.at), Outcome.MISSED, true, term.node(), term.token(), why);
+            actions.add(new JobAction.Account(entry));
+            if (record != null) {
+                change(present().with(entry));
+            }
+        }
+    }
+
+    private void plan(Turn turn, long now) {
+        if (hasClockGoneBack) {
+            hasClockGoneBack = false;
+            update(takeover.byThisClock(present(), now, actions));
+            backlog.restart(present(), now);
+        }
+        boolean isReady = isReady(turn);
+        waitingSince = wantsSince() <= now ? wantsSince() : NEVER;
+        update(backlog.review(present(), running, turn, isReady, now, reports()));
+        if (isReady) {
+            if (asked != null && backlog.isTooLate(asked.at, now)) {
+                dropRequest("no node could begin it in time");
+            }
+            waitingSince = NEVER;
+            beginNext(now);
+        }
+    }
+
+    /** The answer to a write that is under way would be taken for the answer to the write of the beginning. */
+    boolean isReady(Turn turn) {
+        return running == null && turn == Turn.FREE && !writing;
+    }
+
+    private void beginNext(long now) {
+        JobRecord before = present();
+        Asked request = asked;
+        long due = before.due();
+        if (request != null && (request.at < due || now < due)) {
+            asked = null;
+            begin(before, term.begun(request.at, 1, true, now, request.by), request.at);
+        } else if (due <= now) {
+            JobRecord next = before.withDue(term.ticks().after(isDelay ? now : due));
+            begin(next.withRetryAt(NEVER), term.begun(due, 1, false, now, ""), backlog.timeOf(due));
+        } else if (before.retryAt() <= now) {
+            RunRecord last = before.lastRunOfATick().orElse(null);
+            if (last == null) {
+                actions.add(new JobAction.Warn("is not retried, because its record has no room left for the run."));
+                change(before.withRetryAt(NEVER));
+            } else {
+                RunRecord retry = term.begun(last.tick().toEpochMilli(), last.attempt() + 1, false, now, "");
+                begin(before.withRetryAt(NEVER), retry, before.retryAt());
+            }
+        }
+    }
+
+    private void begin(JobRecord next, RunRecord run, long time) {
+        beginning = new Beginning(run, present(), time);
+        change(next.with(run));
+    }
+
+    private List<JobAction> reports() {
+        return hasWritten ? actions : unconfirmed;
+    }
+
+    private void change(JobRecord next) {
+        record = next;
+        dirty = true;
+    }
+
+    /** Like {@link #change}, for the result of a method that returns its argument if it has nothing to do. */
+    @SuppressWarnings("ReferenceEquality")
+    private void update(JobRecord next) {
+        if (next != record) {
+            change(next);
+        }
+    }
+
+    private JobRecord present() {
+        return Objects.requireNonNull(record);
+    }
+
+    /** The time of the next {@link #step}, if no event comes first. */
+    public long wakeAt() {
+        JobRecord known = record;
+        boolean plans = stopping == null && beginning == null && isHeld;
+        return known != null && plans ? backlog.wakeAt(known, running, lastNow) : readAt;
+    }
+
+    /** Whether this job leaves the turn to the other jobs of its group. */
+    public Turn turn() {
+        return running != null ? Turn.TAKEN : beginning != null ? Turn.PROMISED : Turn.FREE;
+    }
+
+    /** The time since which this job wants to begin. Jobs of a group take their turns in this order, so none of them starves. */
+    public long wantsSince() {
+        JobRecord known = record;
+        long scheduled = known == null ? NEVER : Math.min(known.due(), known.retryAt());
+        long wanted = asked == null ? scheduled : Math.min(scheduled, asked.at);
+        return Math.min(waitingSince, Math.max(wanted, endedAt));
+    }
+
+    /** Whether an orderly stop has nothing left to do. */
+    public boolean isDone() {
+        return stopping != null && record != null && turn() == Turn.FREE && !writing && !dirty;
+    }
+
+    /** The record as this term knows it, written or not. Empty until it has been read. */
+    public Optional<JobRecord> record() {
+        return Optional.ofNullable(record);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.highlander.internal.job.schedule;
+
+import dev.highlander.internal.job.record.Entries;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.Ticks;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.job.Schedule.Kind;
+import dev.highlander.lock.Key;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The facts about one job in one term. Times and durations are in milliseconds.
+ *
+ * @param previous the token of the term just before, if it is certain
+ * @param since the beginning of the term
+ * @param late the grace plus the longest takeover
+ * @param lease a time within which a lost key is noticed; zero if a key can't be lost
+ * @param answer how long other nodes may take to tell what they know
+ */
+public record JobTerm(
+        Key key,
+        JobSpec spec,
+        String node,
+        long token,
+        OptionalLong previous,
+        long since,
+        long late,
+        long lease,
+        long answer) {
+    Ticks ticks() {
+        return new Ticks(spec.schedule());
+    }
+
+    /** The name of the schedule, as a record has it. */
+    String schedule() {
+        return JobRecord.fitted(spec.schedule().toString());
+    }
+
+    /** How late a run may begin. */
+    long latest() {
+        return Math.max(late, spec.catchUp().toMillis());
+    }
+
+    RunRecord begun(long tick, int attempt, boolean byHand, long now, String detail) {
+        return Entries.begun(tick, attempt, byHand, node, token, now, detail);
+    }
+
+    /** Accounts for the ticks up to and including {@code until} without running them. They end the retries of an earlier tick. */
+    JobRecord pass(JobRecord record, long until, Outcome outcome, String why, List<JobAction> actions) {
+        if (record.due() > until) {
+            return record;
+        }
+        Ticks.Span span = ticks().from(record.due(), until);
+        boolean isDelay = spec.schedule().kind() == Kind.DELAY;
+        RunRecord entry =
+                Entries.notRun(isDelay ? Ticks.Span.of(span.first()) : span, outcome, false, node, token, why);
+        actions.add(new JobAction.Account(entry));
+        return record.with(entry).withDue(ticks().after(span.last())).withRetryAt(JobRecord.NEVER);
+    }
+
+    /** Returns when to try {@code run} again, or {@link JobRecord#NEVER}. */
+    long retryAt(RunRecord run, long now) {
+        boolean again = run.outcome() != Outcome.SUCCEEDED && run.attempt() <= spec.retries();
+        return again ? now + spec.retryPause().toMillis() : JobRecord.NEVER;
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Decides which node should get a key.
+ */
+@NullMarked
+package dev.highlander.internal.placement;
+
+import org.jspecify.annotations.NullMarked;

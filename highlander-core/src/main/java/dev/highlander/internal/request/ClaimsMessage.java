@@ -1,0 +1,73 @@
+package dev.highlander.internal.request;
+
+import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's list of the singletons that stand by or have trouble, in the format of {@link MessageCodec}. A lock service does not know a
+ * singleton that is drained or waits for its restart, and most do not know standbys.
+ *
+ * @param id identifies the sender, because a process may have several
+ * @param isWhole false if singletons are left out. All nodes hear the list, so it takes one text at most
+ */
+public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim> claims) {
+    /** Asks each node for its list. */
+    public static final String QUESTION = "list-claims";
+
+    private static final String ANSWER = "claims";
+
+    /** {@code trouble} is the text of {@link LocalSingleton#trouble}, or empty. */
+    public record Claim(Key key, Share share, String trouble) {}
+
+    /** Writes a node's answer. Troubles come first and plain standbys last, because the end may be cut off. */
+    static String write(String id, String node, Stream<Claim> all) {
+        List<Claim> listed = all.filter(claim -> claim.share != Share.HAS || !claim.trouble.isEmpty())
+                .sorted(Comparator.comparing((Claim claim) -> claim.trouble.isEmpty())
+                        .thenComparing(claim -> claim.share == Share.WAITS))
+                .toList();
+        int room = Messages.MAX_LENGTH
+                - MessageCodec.message(ANSWER, id, node, "whole").length();
+        StringBuilder words = new StringBuilder();
+        for (Claim claim : listed) {
+            String next = MessageCodec.message(
+                    "",
+                    claim.key.toString(),
+                    claim.share.name().toLowerCase(Locale.ROOT),
+                    MessageCodec.fitted(claim.trouble));
+            if (words.length() + next.length() > room) {
+                return MessageCodec.message(ANSWER, id, node, "part") + words;
+            }
+            words.append(next);
+        }
+        return MessageCodec.message(ANSWER, id, node, "whole") + words;
+    }
+
+    /** Returns the latest list of each sender in {@code texts}. */
+    public static List<ClaimsMessage> in(List<String> texts) {
+        Map<String, ClaimsMessage> latest = new TreeMap<>();
+        texts.forEach(text -> MessageCodec.read(text, ClaimsMessage::parse).forEach(list -> latest.put(list.id, list)));
+        return List.copyOf(latest.values());
+    }
+
+    private static @Nullable ClaimsMessage parse(String[] words) {
+        if (!words[0].equals(ANSWER)) {
+            return null;
+        }
+        List<Claim> claims = new ArrayList<>();
+        for (int i = 4; i < words.length; i += 3) {
+            claims.add(
+                    new Claim(Key.parse(words[i]), Share.valueOf(words[i + 1].toUpperCase(Locale.ROOT)), words[i + 2]));
+        }
+        return new ClaimsMessage(words[1], words[2], words[3].equals("whole"), claims);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.highlander.internal.request;
+
+import dev.highlander.State;
+import dev.highlander.lock.Key;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A singleton of this node, as moves, drains and pauses see it.
+ *
+ * <p>These features can read the singleton's state and make it leave its key to other nodes. No method can make it start a child
+ * or keep a key, so a wrong hint never causes a second copy. All methods return at once.
+ */
+public interface LocalSingleton {
+    /** Returns those of {@code all} that claim {@code key}, or a key that looks like it. */
+    static List<LocalSingleton> withKey(List<LocalSingleton> all, Key key) {
+        Key normal = key.normal();
+        return all.stream().filter(each -> each.key().normal().equals(normal)).toList();
+    }
+
+    Key key();
+
+    State state();
+
+    /** The relation of this node to the key; null once the singleton is closed. */
+    MoveMessage.@Nullable Share share();
+
+    /** A sentence that says why this standby does not claim its key now; empty if it does. */
+    Optional<String> hindrance();
+
+    /** Says what is wrong with the child, in words that can follow "On this node,". Other nodes hear it, so it has no secrets. */
+    Optional<String> trouble();
+
+    /** Whether this singleton ignores requests that the lock service has not stored. */
+    boolean obeysOnlyStored();
+
+    /** A person is moving the key. If it arrives here, the balance must not move it back. */
+    void movesByHand();
+
+    /** Stops the child, and leaves the key to the target of a move for {@code nanos}. Zero ends the wait. */
+    void makeWay(long nanos);
+
+    /** Stops the child, and leaves the key to any other node for {@code nanos}. */
+    void stepDown(long nanos);
+
+    /** Checks again whether the singleton may run here, because a standstill has begun or ended. */
+    void standstillsChanged();
+
+    /** Runs {@code logging} on the thread of listeners, in order with the singleton's own log lines. */
+    void report(Runnable logging);
+}

@@ -1,0 +1,108 @@
+package dev.highlander.internal.request;
+
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Key;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Messages between nodes to hand a key over, in the format of {@link MessageCodec}. */
+public sealed interface MoveMessage {
+    /** A node's current relation to a key. The constants are ordered from strongest to weakest. */
+    enum Share {
+        HAS,
+        WAITS,
+        /** The node leaves the key to others for a while. */
+        LEAVES
+    }
+
+    /** Asks who has the key or waits for it. */
+    record Contenders(Key key) implements MoveMessage {}
+
+    /**
+     * The answer to {@link Contenders}. Requests to the sender are addressed to its {@code id}.
+     *
+     * @param hindrance a sentence that says why the node would not take the key now; or empty
+     * @param refuses whether the node ignores {@link Leave}
+     */
+    record Contends(String id, Key key, Share share, String node, String hindrance, boolean refuses)
+            implements MoveMessage {
+        public Contends {
+            MessageCodec.check(hindrance);
+        }
+
+        /** The answer of a node that has nothing to add. Nodes of 0.2.0 know no other. */
+        public Contends(String id, Key key, Share share, String node) {
+            this(id, key, share, node, "", false);
+        }
+    }
+
+    /** Asks the contender {@code id} to leave the key to others. {@code asker} is for its log. */
+    record Leave(String id, Key key, long nanos, String asker) implements MoveMessage {
+        static final long LONGEST_NANOS = TimeUnit.DAYS.toNanos(1);
+
+        public Leave {
+            if (nanos < 0 || nanos > LONGEST_NANOS) {
+                throw new IllegalArgumentException("Nobody leaves a key for " + nanos + " ns.");
+            }
+            MessageCodec.check(asker);
+        }
+    }
+
+    /** Packs the messages into as few texts as possible. */
+    static List<String> write(List<MoveMessage> messages) {
+        return MessageCodec.texts(messages.stream().map(MoveMessage::write).toList());
+    }
+
+    private static String write(MoveMessage message) {
+        if (message instanceof Contenders contenders) {
+            return MessageCodec.message("contenders", contenders.key.toString());
+        }
+        if (message instanceof Contends contends) {
+            String said = MessageCodec.message(
+                    "contends", contends.id, contends.key.toString(), word(contends.share), contends.node);
+            return contends.hindrance.isEmpty() && !contends.refuses
+                    ? said
+                    : MessageCodec.message(said, contends.refuses ? "refuses" : "obeys", contends.hindrance);
+        }
+        Leave leave = (Leave) message;
+        return MessageCodec.message(
+                "leave",
+                leave.id,
+                leave.key.toString(),
+                Long.toString(TimeUnit.NANOSECONDS.toMillis(leave.nanos)),
+                leave.asker);
+    }
+
+    /** The names of the enum constants are part of the message format, so they must not change. */
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
+    static List<MoveMessage> parse(String text) {
+        return MessageCodec.read(text, MoveMessage::parse);
+    }
+
+    private static @Nullable MoveMessage parse(String[] words) {
+        return switch (words[0]) {
+            case "contenders" -> new Contenders(Key.parse(words[1]));
+            case "contends" ->
+                new Contends(
+                        words[1],
+                        Key.parse(words[2]),
+                        Share.valueOf(words[3].toUpperCase(Locale.ROOT)),
+                        words[4],
+                        words.length > 6 ? words[6] : "",
+                        words.length > 6 && words[5].equals("refuses"));
+            case "leave" ->
+                new Leave(
+                        words[1],
+                        Key.parse(words[2]),
+                        TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[3])),
+                        words[4]);
+            default -> null;
+        };
+    }
+}

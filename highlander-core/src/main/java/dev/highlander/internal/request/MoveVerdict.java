@@ -1,0 +1,101 @@
+package dev.highlander.internal.request;
+
+import dev.highlander.Handover;
+import dev.highlander.Receipt;
+import dev.highlander.Receipt.Outcome;
+import dev.highlander.internal.request.MoveMessage.Contends;
+import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.lock.Key;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Puts the result of a finished {@link MoveMachine} into words.
+ *
+ * @param stillStops whether the node that steps down had not released its key in time
+ */
+record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillStops) {
+    Receipt receipt() {
+        Handover handover = machine.result().orElseThrow();
+        String key = before.request().name();
+        if (handover.outcome() == Handover.Outcome.DONE) {
+            String node = handover.node().orElseThrow();
+            if (stillStops) {
+                String message = node + " did not stop " + key + " within a minute.";
+                return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
+            }
+            String done = before.request().target().isPresent() ? " has " + key : " leaves " + key + " to other nodes";
+            return new Receipt(Outcome.DONE, node + done + ".", warnings(), List.of(node), List.of(), List.of(), false);
+        }
+        // A success may come before all nodes have answered, so only a failure knows who is silent.
+        List<String> silent = machine.refuser().isPresent()
+                ? List.of()
+                : claimants().stream()
+                        .filter(node -> !handover.answered().contains(node))
+                        .toList();
+        boolean isLate =
+                handover.outcome() == Handover.Outcome.LATE && machine.refuser().isEmpty();
+        return new Receipt(
+                isLate ? Outcome.LATE : Outcome.NOT_DONE,
+                failure(handover.outcome(), silent),
+                Sentences.silence(silent).stream().toList(),
+                List.of(),
+                machine.refuser().map(Contends::node).stream().toList(),
+                silent,
+                false);
+    }
+
+    private List<String> warnings() {
+        boolean isAlone = before.request().target().isEmpty()
+                && before.answers().contenders().stream().noneMatch(each -> each.share() == Share.WAITS);
+        return isAlone
+                ? List.of("No other node waits for " + before.request().name() + ", so it will not run for a minute.")
+                : List.of();
+    }
+
+    private List<String> claimants() {
+        return before.snapshot()
+                .entries(Key.parse(before.request().name()))
+                .flatMap(DirectorySnapshot::claimants)
+                .distinct()
+                .toList();
+    }
+
+    private String failure(Handover.Outcome why, List<String> silent) {
+        String key = before.request().name();
+        Optional<Contends> refuser = machine.refuser();
+        if (refuser.isPresent()) {
+            return refuser.get().node() + " keeps " + key
+                    + ", because it obeys only requests that the lock service has stored. Drain that node if drains are stored, or else stop it.";
+        }
+        if (machine.answers().isEmpty() && silent.isEmpty()) {
+            List<String> keys = before.snapshot().keys().stream()
+                    .map(entry -> entry.key().toString())
+                    .toList();
+            return "No node holds the key " + key + " or waits for it." + Sentences.similar(key, keys);
+        }
+        String target = before.request().target().orElse(null);
+        if (target == null) {
+            return why == Handover.Outcome.LATE
+                    ? "The node that holds the key " + key + " did not answer the request."
+                    : "No node " + (silent.isEmpty() ? "" : "that answers ") + "holds the key " + key + "."
+                            + Sentences.hindrance(machine.answers().stream());
+        }
+        if (why == Handover.Outcome.LATE) {
+            return target + " did not get the key " + key + " within a minute. The status shows who has it.";
+        }
+        Optional<String> hindrance = machine.answers().stream()
+                .filter(each -> each.node().equals(target) && !each.hindrance().isEmpty())
+                .map(Contends::hindrance)
+                .findFirst();
+        if (hindrance.isPresent()) {
+            return target + " does not take the key " + key + ". " + hindrance.get();
+        }
+        List<String> waiting = machine.answers().stream()
+                .filter(each -> each.share() == Share.WAITS && !each.node().equals(target))
+                .map(Contends::node)
+                .toList();
+        return target + " does not wait for the key " + key + ", or does not answer."
+                + (waiting.isEmpty() ? "" : " These nodes wait: " + Sentences.list(waiting) + ".");
+    }
+}

@@ -1,0 +1,337 @@
+package dev.highlander.internal.request;
+
+import dev.highlander.Compliance;
+import dev.highlander.Handover;
+import dev.highlander.Location;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
+import dev.highlander.Standstill;
+import dev.highlander.internal.location.LocationMessage;
+import dev.highlander.internal.request.RollCall.Answers;
+import dev.highlander.internal.request.StandstillMessage.Begin;
+import dev.highlander.internal.request.StandstillMessage.Change;
+import dev.highlander.internal.request.StandstillMessage.End;
+import dev.highlander.internal.request.StandstillMessage.Roll;
+import dev.highlander.internal.request.StandstillMessage.Standstills;
+import dev.highlander.internal.request.StandstillMessage.Subject;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.internal.shared.StoredRequests;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Notes;
+import dev.highlander.lock.Subscription;
+import dev.highlander.spi.Visitors;
+import dev.highlander.time.Time;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Sends requests to the nodes, and waits for their answers on the calling thread. The caller need not be a node.
+ *
+ * @param asker names the caller in the logs of the nodes
+ * @param self the caller's own name as a node. It need not answer, because it may have no singleton
+ * @param patience how long a node's answer may take
+ */
+public record Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience) {
+    private static final Duration LONGEST = Duration.ofMinutes(1);
+
+    public static Requester of(Locks locks, String asker) {
+        Messages nodes = Visitors.messages(locks);
+        Duration patience = nodes.answerTime().orElse(Duration.ofNanos(MoveMachine.ANSWER_NANOS));
+        return new Requester(nodes, locks.notes(), asker, locks.node().name(), patience);
+    }
+
+    /** Sends the request of a node. */
+    public static Receipt request(Request request, Locks locks, String asker) throws InterruptedException {
+        Requester requester = of(locks, asker);
+        Visitors.firstCondition(locks);
+        return requester.request(request, DirectorySnapshot.of(locks));
+    }
+
+    /** Like {@link #request(Request, Locks, String)}, with the result and the exception that 0.2.0 has released. */
+    public static Compliance comply(Request request, Locks locks, String asker) throws InterruptedException {
+        Requester requester = of(locks, asker);
+        Visitors.firstCondition(locks);
+        return requester.comply(request, locks.keyDirectory());
+    }
+
+    public Compliance comply(Request request, Optional<KeyDirectory> directory) throws InterruptedException {
+        try {
+            Receipt receipt = request(request, DirectorySnapshot.of(directory));
+            return new Compliance(receipt.nodes(), receipt.busy(), receipt.lasting());
+        } catch (LocksUnavailableException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Sends {@code request}, and waits for its effect.
+     *
+     * @throws LocksUnavailableException if the request can't be stored, or if no node can be asked
+     */
+    public Receipt request(Request request, DirectorySnapshot snapshot) throws InterruptedException {
+        return switch (request.action()) {
+            case DRAIN, UNDRAIN, PAUSE, RESUME -> change(request, snapshot);
+            case STEP_DOWN, MOVE -> handOver(request, snapshot);
+            case RUN_NOW -> throw new IllegalArgumentException("The jobs send this request themselves.");
+        };
+    }
+
+    /** Asks the nodes about the key or node of {@code request}, and changes nothing. */
+    public RequestFindings inquire(Request request, DirectorySnapshot snapshot) throws InterruptedException {
+        return inquire(request, snapshot, Map.of());
+    }
+
+    private RequestFindings inquire(Request request, DirectorySnapshot snapshot, Map<String, String> stored)
+            throws InterruptedException {
+        Optional<Subject> subject = Optional.of(RequestFindings.subjectOf(request));
+        Answers answers = call(subject, RequestFindings.questions(request, snapshot), snapshot, List.of(), false);
+        if (answers.cutOff() && !request.isForced()) {
+            throw new LocksUnavailableException(
+                    snapshot.gap().orElse(Sentences.CUT_OFF) + " Nothing was changed.", null);
+        }
+        return new RequestFindings(request, self, snapshot, StoredRequests.recordsIn(stored), answers);
+    }
+
+    private Receipt handOver(Request request, DirectorySnapshot snapshot) throws InterruptedException {
+        RequestFindings before = inquire(request, snapshot);
+        Key key = Key.parse(request.name());
+        MoveMachine machine = handOver(nodes, key, request.target(), asker, LONGEST);
+        if (!machine.isConnected()) {
+            throw new LocksUnavailableException(Sentences.CUT_OFF, null);
+        }
+        Optional<String> leaver = machine.result()
+                .orElseThrow()
+                .node()
+                .filter(node -> request.target().isEmpty());
+        return new MoveVerdict(before, machine, leaver.isPresent() && keeps(leaver.get(), before)).receipt();
+    }
+
+    /** Waits until {@code node} has stopped its child and released the key. Returns true if it has not within a minute. */
+    private static boolean keeps(String node, RequestFindings before) throws InterruptedException {
+        List<Holder> term = before.snapshot()
+                .held(before.subject())
+                .flatMap(entry -> entry.holder().stream())
+                .filter(holder -> holder.node().equals(node))
+                .toList();
+        long end = Time.plus(Time.system().nanos(), LONGEST.toNanos());
+        while (!term.isEmpty()
+                && before.snapshot().isStillHeld(Key.parse(before.request().name()), term.get(0))) {
+            if (Time.system().nanos() >= end) {
+                return true;
+            }
+            TimeUnit.NANOSECONDS.sleep(MoveMachine.ROUND_NANOS / 4);
+        }
+        return false;
+    }
+
+    /** Asks who is there, stores the request, and then tells the nodes. The asker may die after any of these steps. */
+    private Receipt change(Request request, DirectorySnapshot snapshot) throws InterruptedException {
+        Optional<StoredRequests> store = notes.map(StoredRequests::new);
+        Optional<Map<String, String>> stored = store.isPresent() ? store.get().read() : Optional.empty();
+        RequestFindings before = inquire(request, snapshot, stored.orElse(Map.of()));
+        if (!request.isForced() && !before.isKnown()) {
+            return before.refusal(stored.isPresent());
+        }
+
+        Subject subject = before.subject();
+        long known = before.answers().highestVersion();
+        Optional<SharedRecord> kept = Optional.empty();
+        if (stored.isPresent()) {
+            kept = keep(store.orElseThrow(), stored.get(), change(before, true), known);
+        }
+        SharedRecord record = kept.orElseGet(() -> new SharedRecord(
+                subject.id(),
+                Stamp.above(known, 0, UUID.randomUUID().toString()),
+                StandstillMessage.write(change(before, false))));
+
+        List<String> messages = new ArrayList<>(List.of(record.text()));
+        if (request.action() == Request.Action.UNDRAIN) {
+            messages.add(StandstillMessage.write(new Standstills())); // nodes of 0.2.0 show their other drains only so
+        }
+        Answers second = call(Optional.of(subject), messages, snapshot, before.awaited(), true);
+        StandstillVerdict verdict = new StandstillVerdict(before, second, snapshot, kept.isPresent());
+        if (!verdict.silent().isEmpty()) {
+            verdict = new StandstillVerdict(
+                    before, second, DirectorySnapshot.attempt(snapshot.directory()), kept.isPresent());
+        }
+        return verdict.receipt();
+    }
+
+    private Change change(RequestFindings findings, boolean lasting) {
+        Instant now = Time.system().instant();
+        Subject subject = findings.subject();
+        return findings.begins()
+                ? new Begin(new Standstill(subject.kind(), subject.name(), asker, now, lasting))
+                : new End(subject, now, asker);
+    }
+
+    /** Returns empty if the lock service turns out to have no place for notes. */
+    private static Optional<SharedRecord> keep(StoredRequests store, Map<String, String> all, Change change, long known)
+            throws InterruptedException {
+        try {
+            store.prune(
+                    all,
+                    record -> Change.in(record).filter(End.class::isInstance).isPresent());
+            String id = change.subject().id();
+            return Optional.of(store.write(id, StandstillMessage.write(change), 0, known)
+                    .orElseThrow(() -> new LocksUnavailableException(
+                            "The note " + id + " has a token, so no request can replace it. Delete that note.", null)));
+        } catch (UnsupportedOperationException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * The result of {@link #poll}.
+     *
+     * @param texts all texts that arrived meanwhile, the oldest first
+     */
+    public record Poll(List<String> texts, LivingNodes nodes) {}
+
+    /**
+     * Sends each of {@code questions} as a text, and then calls the roll. A node that answers questions at once has done so when it
+     * answers the roll.
+     *
+     * @param key the key whose holder is worth a longer wait
+     * @throws LocksUnavailableException if no node can be asked
+     */
+    public Poll poll(List<String> questions, DirectorySnapshot snapshot, Optional<Key> key)
+            throws InterruptedException {
+        Queue<String> heard = new ConcurrentLinkedQueue<>();
+        Subscription subscription = nodes.listen(heard::add);
+        try {
+            List<String> awaited = key.stream()
+                    .flatMap(each -> snapshot.holders(new Subject(Standstill.Kind.KEY, each.toString())).stream())
+                    .toList();
+            Answers answers = run(
+                    nodes,
+                    rollCall(Optional.empty(), List.of(), snapshot, awaited, false),
+                    List::of,
+                    roll -> roll.isEmpty()
+                            ? roll
+                            : Stream.concat(questions.stream(), roll.stream()).toList());
+            if (answers.cutOff()) {
+                throw new LocksUnavailableException(Sentences.CUT_OFF, null);
+            }
+            return new Poll(List.copyOf(heard), snapshot.livingNodes(answers, self));
+        } finally {
+            subscription.close();
+        }
+    }
+
+    /** Runs a {@link RollCall}. */
+    public Answers call(
+            Optional<Subject> subject,
+            List<String> preamble,
+            DirectorySnapshot snapshot,
+            Collection<String> awaited,
+            boolean waitsForStops)
+            throws InterruptedException {
+        return run(nodes, rollCall(subject, preamble, snapshot, awaited, waitsForStops), List::of, texts -> texts);
+    }
+
+    private RollCall rollCall(
+            Optional<Subject> subject,
+            List<String> preamble,
+            DirectorySnapshot snapshot,
+            Collection<String> awaited,
+            boolean waitsForStops) {
+        long now = Time.system().nanos();
+        Roll roll = new Roll(UUID.randomUUID().toString(), subject);
+        return new RollCall(
+                roll, preamble, snapshot.roster().connected(), awaited, waitsForStops, patience.toNanos(), now);
+    }
+
+    /** Asks the holder of {@code key} to leave it to others for a minute. Returns when the holder answers, before its child has stopped. */
+    public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
+            throws InterruptedException {
+        return handOver(nodes, key, Optional.empty(), asker, patience).result().orElseThrow();
+    }
+
+    /** Asks all other nodes to leave {@code key} to the standby {@code to}, and waits until {@code to} has the key. */
+    public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
+            throws InterruptedException {
+        return handOver(nodes, key, Optional.of(to), asker, patience).result().orElseThrow();
+    }
+
+    /** Returns the machine when it has finished. */
+    private static MoveMachine handOver(Messages nodes, Key key, Optional<String> to, String asker, Duration patience)
+            throws InterruptedException {
+        long now = Time.system().nanos();
+        long end = Time.plus(now, patience.toNanos());
+        MoveMachine machine = to.isPresent()
+                ? MoveMachine.move(key.normal(), to.get(), asker, now, end)
+                : MoveMachine.stepDown(key.normal(), asker, now, end);
+        run(nodes, machine, MoveMessage::parse, MoveMessage::write);
+        return machine;
+    }
+
+    private static <M, R> R run(
+            Messages nodes,
+            RequestMachine<M, R> machine,
+            Function<String, List<M>> parse,
+            Function<List<M>, List<String>> write)
+            throws InterruptedException {
+        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        Subscription subscription = nodes.listen(heard::add);
+        try {
+            List<String> texts = new ArrayList<>();
+            while (true) {
+                heard.drainTo(texts); // or a slow asker would judge by old texts
+                List<M> news = texts.stream()
+                        .flatMap(text -> parse.apply(text).stream())
+                        .toList();
+                write.apply(machine.on(news, Time.system().nanos())).forEach(nodes::send);
+                Optional<R> result = machine.result();
+                if (result.isPresent()) {
+                    return result.get();
+                }
+                texts.clear();
+                Optional.ofNullable(heard.poll(machine.wakeAt() - Time.system().nanos(), TimeUnit.NANOSECONDS))
+                        .ifPresent(texts::add);
+            }
+        } finally {
+            subscription.close();
+        }
+    }
+
+    /** Asks who has {@code key}. Returns empty if no node answers in time: the key is free, or its holder runs an earlier version. */
+    public static Optional<Location> locate(Messages nodes, Key key, Duration patience) throws InterruptedException {
+        Key wanted = key.normal();
+        BlockingQueue<LocationMessage> heard = new LinkedBlockingQueue<>();
+        Subscription subscription = nodes.listen(text -> heard.addAll(LocationMessage.parse(text)));
+        try {
+            LocationMessage.write(List.of(new LocationMessage.Who(wanted))).forEach(nodes::send);
+            long end = Time.plus(Time.system().nanos(), patience.toNanos());
+            LocationMessage next = null;
+            do {
+                if (next instanceof LocationMessage.At at && at.where().key().equals(wanted)) {
+                    return Optional.of(at.where());
+                }
+                next = heard.poll(end - Time.system().nanos(), TimeUnit.NANOSECONDS);
+            } while (next != null);
+            return Optional.empty();
+        } finally {
+            subscription.close();
+        }
+    }
+}

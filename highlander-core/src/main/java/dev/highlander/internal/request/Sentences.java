@@ -1,0 +1,80 @@
+package dev.highlander.internal.request;
+
+import dev.highlander.internal.request.MoveMessage.Contends;
+import dev.highlander.internal.request.StandstillMessage.Here;
+import dev.highlander.spi.SpellingSuggestion;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The phrases that receipts and the status have in common. */
+public final class Sentences {
+    public static final String CUT_OFF =
+            "This program does not hear its own messages, so no node can answer it. Check its connection to the lock service.";
+
+    private static final int MOST_NAMED = 10;
+    private static final int MOST_SIMILAR = 3;
+
+    private Sentences() {}
+
+    public static String list(Collection<String> names) {
+        List<String> all = names.stream().distinct().sorted().toList();
+        return all.size() <= MOST_NAMED
+                ? String.join(", ", all)
+                : String.join(", ", all.subList(0, MOST_NAMED)) + " and " + (all.size() - MOST_NAMED) + " others";
+    }
+
+    /** Returns a question that begins with a blank, or nothing if no known name is like {@code name}. */
+    public static String similar(String name, Collection<String> known) {
+        List<String> near = known.stream()
+                .filter(each -> SpellingSuggestion.of(name, List.of(each)).isPresent()
+                        || each.equalsIgnoreCase(name)
+                        || each.startsWith(name)
+                        || name.startsWith(each))
+                .filter(each -> !each.isEmpty() && !withoutNumbers(each).equals(withoutNumbers(name)))
+                .distinct()
+                .sorted(Comparator.comparingInt((String each) -> SpellingSuggestion.distance(name, each))
+                        .thenComparing(each -> each))
+                .limit(MOST_SIMILAR)
+                .toList();
+        return near.isEmpty() ? "" : " Did you mean " + String.join(" or ", near) + "?";
+    }
+
+    /** Names that differ only in a number are other machines, not typos. */
+    private static String withoutNumbers(String name) {
+        return name.replaceAll("\\d+", "0");
+    }
+
+    /** Returns a sentence for each reason why some of these nodes can't read the store. */
+    public static List<String> troubles(List<Here> answers) {
+        return answers.stream()
+                .map(Here::trouble)
+                .filter(trouble -> !trouble.isEmpty())
+                .distinct()
+                .map(trouble ->
+                        list(answers.stream()
+                                        .filter(each -> each.trouble().equals(trouble))
+                                        .map(Here::node)
+                                        .toList()) + " can't read the stored requests. " + trouble)
+                .toList();
+    }
+
+    /** Says, after a blank, why the first of these nodes does not take its key; or nothing. */
+    static String hindrance(Stream<Contends> contenders) {
+        return contenders
+                .filter(each -> !each.hindrance().isEmpty())
+                .findFirst()
+                .map(each -> " " + each.node() + " does not take it. " + each.hindrance())
+                .orElse("");
+    }
+
+    public static Optional<String> silence(List<String> nodes) {
+        return nodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        list(nodes) + " did not answer."
+                                + " Such a node is frozen, cut off, blocked or very busy, has no singleton, or runs an earlier version.");
+    }
+}

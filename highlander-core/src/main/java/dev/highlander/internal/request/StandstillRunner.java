@@ -1,0 +1,340 @@
+package dev.highlander.internal.request;
+
+import dev.highlander.Standstill;
+import dev.highlander.Standstill.Kind;
+import dev.highlander.State;
+import dev.highlander.internal.request.StandstillMachine.Action;
+import dev.highlander.internal.request.StandstillMessage.Begin;
+import dev.highlander.internal.request.StandstillMessage.Change;
+import dev.highlander.internal.request.StandstillMessage.End;
+import dev.highlander.internal.request.StandstillMessage.Here;
+import dev.highlander.internal.request.StandstillMessage.Obeys;
+import dev.highlander.internal.request.StandstillMessage.Present;
+import dev.highlander.internal.request.StandstillMessage.Roll;
+import dev.highlander.internal.request.StandstillMessage.Stand;
+import dev.highlander.internal.request.StandstillMessage.Subject;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.StoredRequests;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Notes;
+import dev.highlander.lock.Subscription;
+import dev.highlander.time.Agenda;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the {@link StandstillMachine} of a node, shows its decisions to the singletons, and answers askers.
+ *
+ * <p>The machine runs on the thread that brings the event. So notes take effect before the lock service grants its next key.
+ * The caller of {@link #begin} holds the lock that guards the singletons; never ask for them while holding this object's lock.
+ */
+public final class StandstillRunner {
+    private static final String ONLY_STORED = "It obeys only requests that the lock service has stored.";
+
+    /** Identifies this runner, because a process may have several. */
+    private final String id = UUID.randomUUID().toString();
+
+    private final Locks locks;
+    private final Supplier<List<LocalSingleton>> singletons;
+    private final String lastingName;
+    /** A node without a name of its own also goes by the name of its machine. */
+    private final List<String> names;
+
+    private volatile KnownStandstills known = KnownStandstills.NONE;
+    private volatile @Nullable Change lastHeard;
+    /** Counts the reads that have reached the machine. */
+    private final AtomicLong reads = new AtomicLong();
+
+    // Guarded by this.
+    private final StandstillMachine machine;
+    private final List<Runnable> starts = new ArrayList<>();
+    private final List<Subscription> subscriptions = new ArrayList<>();
+    private @Nullable Agenda decisions;
+    private Agenda.Timer timer = () -> {};
+    private boolean reached;
+
+    /** {@code singletons} returns the singletons that are open now. */
+    public StandstillRunner(Locks locks, Supplier<List<LocalSingleton>> singletons) {
+        this.locks = locks;
+        this.singletons = singletons;
+        this.lastingName = locks.node().lastingName(); // may block, so not on the decisions thread
+        this.names = Stream.of(locks.node().name(), lastingName).distinct().toList();
+        Duration answer = locks.messages().flatMap(Messages::answerTime).orElse(Duration.ZERO);
+        this.machine = new StandstillMachine(id, names, locks.notes().isPresent(), answer.toNanos());
+    }
+
+    /** Called when the first singleton opens. {@code agenda} is open until {@link #end}. */
+    public void begin(Agenda agenda) {
+        subscribe(agenda);
+        agenda.execute(() -> become(locks.condition()));
+    }
+
+    private synchronized void subscribe(Agenda agenda) {
+        decisions = agenda;
+        reached = false;
+        subscriptions.forEach(Subscription::close);
+        subscriptions.clear();
+        locks.messages().ifPresent(nodes -> subscriptions.add(nodes.listen(text -> hear(nodes, text))));
+        locks.notes().ifPresent(notes -> subscriptions.add(notes.listen(this::read)));
+        subscriptions.add(locks.listen(this::become));
+    }
+
+    /** Called when the last singleton has closed. A node that remembers requests goes on hearing, or it would miss their end. */
+    public synchronized void end() {
+        decisions = null;
+        if (!machine.remembers()) {
+            subscriptions.forEach(Subscription::close);
+            subscriptions.clear();
+        }
+    }
+
+    /** Returns the standstill that keeps this node from having {@code key}, if there is one. */
+    public Optional<Standstill> of(Key key, boolean onlyStored) {
+        KnownStandstills now = known;
+        if (now.isEmpty()) {
+            return Optional.empty(); // the usual case, and this is called for each key
+        }
+        return Stream.concat(now.ofKey(key).stream(), now.ofNode(names).stream())
+                .filter(what -> what.lasting() || !onlyStored)
+                .findFirst();
+    }
+
+    /** Runs {@code start} once this node knows the pauses. That is at once, unless the node has just connected. */
+    public void whenInformed(Runnable start) {
+        boolean informed;
+        synchronized (this) {
+            informed = machine.isInformed(locks.time().nanos());
+            if (!informed) {
+                starts.add(start);
+            }
+        }
+        if (informed) {
+            start.run();
+        } else {
+            step(now -> machine.hasConnected() ? machine.tick(now) : machine.connected(now));
+        }
+    }
+
+    private void become(Condition condition) {
+        step(now -> {
+            boolean connects = condition.isReached() && !reached;
+            reached = condition.isReached();
+            return connects ? machine.connected(now) : List.of();
+        });
+    }
+
+    private void read(Map<String, String> notes) {
+        reads.incrementAndGet();
+        step(now -> machine.read(StoredRequests.recordsIn(notes), now));
+    }
+
+    private void load(Notes notes, long number) {
+        long before = reads.get();
+        notes.load().whenComplete((found, failure) -> {
+            if (failure != null) {
+                step(now -> machine.failed(number, StoredRequests.describe(failure), now));
+                return;
+            }
+            if (reads.get() == before) {
+                found.ifPresent(this::read); // a service of a third party need not tell its listeners
+            }
+            step(now -> machine.loaded(number, found.isPresent(), now));
+        });
+    }
+
+    private void hear(Messages nodes, String text) {
+        if (StandstillMachine.ignores(text)) {
+            return;
+        }
+        step(now -> machine.hear(text, now));
+        for (StandstillMessage each : StandstillMessage.parse(text)) {
+            if (each instanceof Change change && !change.equals(lastHeard)) {
+                lastHeard = change;
+                String asker = change instanceof Begin begin ? begin.what().asker() : ((End) change).asker();
+                concerned(change.subject()).stream()
+                        .findFirst()
+                        .ifPresent(any -> MoveHandler.logSender(
+                                nodes, asker + " about " + change.subject().name(), any));
+            }
+        }
+    }
+
+    private void step(LongFunction<List<Action>> event) {
+        List<Action> actions;
+        List<Runnable> due = List.of();
+        KnownStandstills before;
+        KnownStandstills after;
+        Map<String, Optional<String>> enders = new HashMap<>();
+        Agenda agenda;
+        synchronized (this) {
+            long now = locks.time().nanos();
+            actions = event.apply(now);
+            before = known;
+            after = machine.standstills();
+            known = after;
+            before.byId().keySet().stream()
+                    .filter(each -> !after.byId().containsKey(each))
+                    .forEach(each -> enders.put(each, machine.ender(each)));
+            if (machine.isInformed(now)) {
+                due = List.copyOf(starts);
+                starts.clear();
+            }
+            agenda = decisions;
+            timer.cancel();
+            if (agenda != null && machine.wakeAt(now) != Long.MAX_VALUE) {
+                timer = agenda.at(machine.wakeAt(now), () -> step(machine::tick));
+            }
+        }
+        if (after.differsFrom(before)) {
+            log(before, after, enders);
+            singletons.get().forEach(LocalSingleton::standstillsChanged);
+        }
+        due.forEach(Runnable::run);
+        actions.forEach(action -> carryOut(action, agenda));
+    }
+
+    private void carryOut(Action action, @Nullable Agenda agenda) {
+        if (action instanceof Action.Say say) {
+            say(List.of(say.text()));
+        } else if (action instanceof Action.Load load) {
+            load(locks.notes().orElseThrow(), load.number());
+        } else if (action instanceof Action.Answer answer) {
+            // The singletons learn of a change on this agenda. An earlier answer could miss a child that is about to
+            // start.
+            Runnable answering = () -> say(StandstillMessage.write(answers(answer.question())));
+            if (agenda == null) {
+                answering.run();
+            } else {
+                agenda.execute(answering);
+            }
+        }
+    }
+
+    private void say(List<String> texts) {
+        locks.messages().ifPresent(nodes -> MessageCodec.send(nodes, texts));
+    }
+
+    private List<? extends StandstillMessage> answers(StandstillMessage question) {
+        String node = locks.node().name();
+        if (question instanceof Change change) {
+            Stand stand = stand(change.subject());
+            return stand == Stand.APART || (stand == Stand.FREE && change instanceof Begin)
+                    ? List.of()
+                    : List.of(new Obeys(id, change.subject().id(), stand == Stand.BUSY, node));
+        }
+        if (question instanceof Roll roll) {
+            return List.of(here(roll, node));
+        }
+        List<LocalSingleton> all = singletons.get();
+        return known.all().stream()
+                .filter(what -> concerns(what) && !isIgnored(what, all))
+                .map(Present::new)
+                .toList();
+    }
+
+    private Here here(Roll roll, String node) {
+        List<LocalSingleton> concerned = roll.subject().map(this::concerned).orElse(List.of());
+        Stand stand = roll.subject().map(this::stand).orElse(Stand.APART);
+        List<String> drains = known.ofNode(names).stream()
+                .filter(what -> !isIgnored(what, concerned))
+                .map(Standstill::name)
+                .toList();
+        boolean refuses = roll.subject().flatMap(known::of).isPresent() && stand == Stand.FREE;
+        Condition condition = locks.condition();
+        String hindrance = condition.isReached()
+                ? ""
+                : condition.problem().map(Object::toString).orElse("");
+        synchronized (this) {
+            String trouble = machine.trouble().isEmpty() && refuses ? ONLY_STORED : machine.trouble();
+            return new Here(
+                    roll.call(),
+                    id,
+                    node,
+                    lastingName,
+                    machine.highestVersion(),
+                    stand,
+                    MessageCodec.fitted(trouble),
+                    drains,
+                    trouble.isEmpty() ? MessageCodec.fitted(hindrance) : ""); // a text has room for one sentence
+        }
+    }
+
+    private Stand stand(Subject subject) {
+        List<LocalSingleton> concerned = concerned(subject);
+        if (subject.kind() == Kind.NODE ? !names.contains(subject.name()) : concerned.isEmpty()) {
+            return Stand.APART;
+        }
+        boolean stands = known.of(subject)
+                .filter(what -> what.lasting() || concerned.stream().noneMatch(LocalSingleton::obeysOnlyStored))
+                .isPresent();
+        if (!stands) {
+            return Stand.FREE;
+        }
+        return concerned.stream().allMatch(each -> each.state() == State.STANDBY || each.state() == State.CLOSED)
+                ? Stand.STILL
+                : Stand.BUSY;
+    }
+
+    private List<LocalSingleton> concerned(Subject subject) {
+        if (subject.kind() == Kind.KEY) {
+            return LocalSingleton.withKey(singletons.get(), Key.parse(subject.name()));
+        }
+        return names.contains(subject.name()) ? singletons.get() : List.of();
+    }
+
+    private boolean concerns(Standstill what) {
+        return what.kind() == Kind.KEY || names.contains(what.name());
+    }
+
+    private static boolean isIgnored(Standstill what, List<LocalSingleton> by) {
+        return !what.lasting() && !by.isEmpty() && by.stream().allMatch(LocalSingleton::obeysOnlyStored);
+    }
+
+    /** Logs each change once, not for each singleton. */
+    private void log(KnownStandstills before, KnownStandstills after, Map<String, Optional<String>> enders) {
+        List<LocalSingleton> all = singletons.get();
+        List<String> lines = new ArrayList<>();
+        before.byId().forEach((name, what) -> {
+            if (enders.containsKey(name) && concerns(what) && !isIgnored(what, all)) {
+                lines.add(enders.get(name)
+                                .map(asker -> asker + " has ended this: ")
+                                .orElse("this has ended, because its record is gone: ")
+                        + what);
+            }
+        });
+        after.byId().forEach((name, what) -> {
+            if (concerns(what) && !what.equals(before.byId().get(name))) {
+                lines.add(isIgnored(what, all) ? "ignored, because it is not stored: " + what : describe(what));
+            }
+        });
+        if (!after.unreadable().equals(before.unreadable())) {
+            all.stream()
+                    .flatMap(each -> of(each.key(), true).stream())
+                    .filter(what -> after.unreadable().contains(Subject.of(what).id()))
+                    .distinct()
+                    .forEach(what -> lines.add(describe(what)));
+        }
+        all.stream()
+                .findFirst()
+                .ifPresent(any -> any.report(() -> lines.forEach(line -> MoveHandler.LOG.log(Level.INFO, line))));
+    }
+
+    private static String describe(Standstill what) {
+        return what + (what.kind() == Kind.NODE ? "; nothing runs here" : "; no node runs it")
+                + " until somebody ends that";
+    }
+}

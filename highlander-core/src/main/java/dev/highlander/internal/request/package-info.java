@@ -1,0 +1,7 @@
+/**
+ * Moves, drains and pauses.
+ */
+@NullMarked
+package dev.highlander.internal.request;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,111 @@
+package dev.highlander.internal.shared;
+
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Notes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Keeps records as the notes of a lock service. Each write compares the note first, so its versions rise even if writers race.
+ *
+ * <p>All methods block. They throw {@link LocksUnavailableException} if the notes can't be read or written.
+ */
+public final class StoredRequests {
+    private static final long PATIENCE_SECONDS = 20;
+    private static final int MOST_ATTEMPTS = 50;
+
+    private final Notes notes;
+    private final Supplier<String> ids;
+
+    public StoredRequests(Notes notes) {
+        this(notes, () -> UUID.randomUUID().toString());
+    }
+
+    /** {@code ids} makes the id of each write. */
+    public StoredRequests(Notes notes, Supplier<String> ids) {
+        this.notes = notes;
+        this.ids = ids;
+    }
+
+    public static List<SharedRecord> recordsIn(Map<String, String> notes) {
+        return notes.entrySet().stream()
+                .map(note -> SharedRecord.of(note.getKey(), note.getValue()))
+                .toList();
+    }
+
+    /** Reads all notes. Empty if the lock service has no place for them. */
+    public Optional<Map<String, String>> read() throws InterruptedException {
+        return await(notes.load());
+    }
+
+    /**
+     * Writes a record, with a version above those of all stored records.
+     *
+     * @param token the token of the writer's term, or zero
+     * @param known the highest version that the writer knows from elsewhere
+     * @return empty if a later term has written this record, which then stays as it is
+     * @throws UnsupportedOperationException if the lock service has no place for notes
+     */
+    public Optional<SharedRecord> write(String name, String content, long token, long known)
+            throws InterruptedException {
+        String id = ids.get();
+        for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+            Map<String, String> all = read().orElseThrow(UnsupportedOperationException::new);
+            String expected = all.getOrDefault(name, "");
+            if (SharedRecord.of(name, expected).stamp().token() > token) {
+                return Optional.empty();
+            }
+            long version = Math.max(known, SharedRecord.highestVersion(recordsIn(all)));
+            SharedRecord next = new SharedRecord(name, Stamp.above(version, token, id), content);
+            if (await(notes.replace(name, expected, next.text()))) {
+                return Optional.of(next);
+            }
+        }
+        throw new LocksUnavailableException(
+                "Other writers changed the same note " + MOST_ATTEMPTS + " times in a row. Try again later.", null);
+    }
+
+    /** Deletes the oldest spent records among {@code all}, unless they have changed since they were read. */
+    public void prune(Map<String, String> all, Predicate<SharedRecord> isSpent) throws InterruptedException {
+        for (SharedRecord old : Gossip.surplus(recordsIn(all), isSpent)) {
+            await(notes.replace(old.name(), all.getOrDefault(old.name(), ""), ""));
+        }
+    }
+
+    private static <T> T await(CompletionStage<T> result) throws InterruptedException {
+        try {
+            return result.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new LocksUnavailableException(
+                    "The lock service did not answer within " + PATIENCE_SECONDS
+                            + " s. Check whether it runs, and try again.",
+                    e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnsupportedOperationException noPlace) {
+                throw noPlace;
+            }
+            throw new LocksUnavailableException(describe(e), e.getCause());
+        }
+    }
+
+    /** Returns the message of the failure behind the wrappers of futures. */
+    public static String describe(Throwable failure) {
+        Throwable cause = failure;
+        while ((cause instanceof ExecutionException || cause instanceof CompletionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause instanceof LocksUnavailableException
+                ? String.valueOf(cause.getMessage())
+                : "The lock service can't be reached (" + cause + "). Try again later.";
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Reads the status of a namespace.
+ */
+@NullMarked
+package dev.highlander.internal.status;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,111 @@
+package dev.highlander.internal.job.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.highlander.internal.job.JobStorage;
+import dev.highlander.internal.job.RunNowMessage.Kept;
+import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.RunNowMessage.Ticket;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Key;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The sample is a record as earlier versions store and tell it: never change it. */
+class KnownJobsTest {
+    private static final Key KEY = Key.of("billing");
+    private static final String ID = JobRecord.idOf(KEY, "invoices");
+
+    private final String sample;
+    private final KnownJobs known = new KnownJobs();
+
+    KnownJobsTest() throws IOException {
+        sample = Files.readAllLines(Path.of("src/test/resources/promises/job-record.txt"))
+                .get(0);
+    }
+
+    private JobStatus only() {
+        List<JobStatus> all = known.all(7_300_000);
+        assertThat(all).hasSize(1);
+        return all.get(0);
+    }
+
+    @Test
+    void the_promised_record_is_read() {
+        known.stored(ID, sample);
+
+        JobStatus job = only();
+        assertThat(job.label()).isEqualTo("billing/invoices");
+        assertThat(job.schedule()).isEqualTo("cron @hourly");
+        assertThat(job.next()).contains(Instant.ofEpochMilli(10_800_000));
+        assertThat(job.lastSuccess()).contains(Instant.ofEpochMilli(3_600_500));
+        assertThat(job.problem()).isEmpty();
+        assertThat(job.history())
+                .extracting(RunRecord::outcome, RunRecord::attempt, RunRecord::byHand, RunRecord::detail)
+                .containsExactly(
+                        tuple(Outcome.FAILED, 2, true, "asked by anna"), tuple(Outcome.SUCCEEDED, 1, false, ""));
+    }
+
+    @Test
+    void the_question_for_a_record_keeps_its_form() {
+        assertThat(JobStorage.question(ID, new Stamp(7, 3, "x")))
+                .isEqualTo("job-ask 9409989c-e49b-3de8-bdbf-eb65971c6409 7 3 x");
+    }
+
+    @Test
+    void the_latest_stamp_wins_in_any_order() {
+        known.stored(ID, sample);
+        known.heard(sample.replace("hourly", "daily").replace("stamp 7 3", "stamp 8 1"));
+        known.heard(sample.replace("hourly", "weekly").replace("stamp 7 3", "stamp 7 4"));
+
+        assertThat(only().schedule()).isEqualTo("cron @daily");
+        assertThat(only().stored()).isFalse();
+    }
+
+    @Test
+    void a_damaged_record_is_listed_under_its_id_and_is_a_gap_for_other_keys() {
+        known.stored(ID, sample.substring(0, 30));
+
+        assertThat(only().name()).isEqualTo(ID);
+        History all = new History(List.of(only()), true, Optional.empty(), List.of(), false, known.damaged());
+        assertThat(all.only(Optional.of(KEY), Optional.empty()).gaps())
+                .singleElement()
+                .asString()
+                .contains(ID, "can't be read");
+    }
+
+    @Test
+    void a_damaged_entry_is_reported() {
+        known.stored(ID, sample.replace("failed", "exploded"));
+
+        assertThat(only().history()).hasSize(1);
+        assertThat(only().problem().orElseThrow()).contains("can't be read (1 of 3)");
+    }
+
+    @Test
+    void a_stored_request_is_not_a_job() {
+        known.stored(ID, "job-start 7 8 5 billing invoices record anna");
+
+        assertThat(known.all(0)).isEmpty();
+    }
+
+    @Test
+    void a_record_that_a_node_has_and_the_reader_lacks_is_reported() {
+        known.offered(new Offer("7", new Ticket("8", 5), "a", KEY, "invoices", true, Kept.TOLD), Optional.empty());
+        assertThat(only().problem().orElseThrow()).contains("has not arrived");
+
+        known.offered(
+                new Offer("7", new Ticket("8", 5), "b", KEY, "invoices", true, Kept.STORED), Optional.of("No right."));
+        assertThat(only().problem().orElseThrow()).contains("b stores the record", "No right.");
+    }
+}

@@ -1,0 +1,248 @@
+package dev.highlander.internal.job.schedule;
+
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.JobRecord.Ending;
+import dev.highlander.internal.job.record.Ticks;
+import dev.highlander.internal.job.schedule.JobSim.Mode;
+import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Plausible mistakes in the machine, in its parts and in the store, one rule dropped in each. */
+enum JobMutants implements JobSim.Parts {
+    STARTS_BEFORE_THE_WRITE(Mode.STORE, "unrecorded"),
+    WRITES_WITHOUT_COMPARING(Mode.STORE, ""),
+    TAKES_A_CONFLICT_FOR_A_WRITE(Mode.ZOMBIES, ""),
+    BEGINS_DURING_ANOTHER_WRITE(Mode.STORE, "unrecorded"),
+    WRITES_NOTHING_AT_THE_START(Mode.ORDERLY, "loses a tick"),
+    TAKES_A_LATER_TERM_FOR_AN_EARLIER(Mode.ZOMBIES, ""),
+    WRITES_ON_WHEN_SUPERSEDED(Mode.ZOMBIES, ""),
+    TAKES_THE_KEY_FOR_CERTAIN(Mode.STORE, ""),
+    STARTS_WHATEVER_THE_WRITE_TOOK(Mode.STORE, ""),
+    TAKES_A_TIMEOUT_FOR_THE_END(Mode.STORE, "overlaps"),
+    IGNORES_THE_GROUP(Mode.STORE, "overlaps"),
+    WAITS_FOR_NO_TEXT(Mode.ORDERLY_WITHOUT_STORE, ""),
+    TRUSTS_ANY_STORED_RECORD(Mode.OLD_NODES, ""),
+    TRUSTS_A_TERM_THAT_HAS_NOT_STOPPED(Mode.NO_STORE, ""),
+    TRUSTS_THE_STOP_OF_ANY_TERM(Mode.NO_STORE, ""),
+    TRUSTS_NOTHING(Mode.ORDERLY, "loses a tick"),
+    IGNORES_THE_TICKS_OF_OLD_NODES(Mode.LEDGER, ""),
+    LEAVES_A_LOST_RUN_OPEN(Mode.STORE, "two open runs"),
+    FOLLOWS_ITS_OWN_CLOCK(Mode.SKEWED_CLOCKS, ""),
+    TRUSTS_A_WRONG_CLOCK(Mode.WRONG_CLOCKS, "does not run"),
+    RUNS_ANY_LATE_TICK(Mode.STORE, "too late"),
+    FORGETS_THE_WAIT_AT_A_STOP(Mode.ORDERLY, "loses a tick"),
+    SKIPS_FOR_A_RUN_THAT_HAS_WAITED(Mode.BY_HAND, "loses a tick"),
+    DROPS_TICKS_IN_SILENCE(Mode.STORE, "no account");
+
+    /** The mode in which the simulation must find this mistake. */
+    final Mode mode;
+
+    /** Words of the complaint; empty if this mistake breaks several promises. */
+    final String complaint;
+
+    JobMutants(Mode mode, String complaint) {
+        this.mode = mode;
+        this.complaint = complaint;
+    }
+
+    @Override
+    public JobMachine machine(JobTerm term) {
+        return new Machine(this, term);
+    }
+
+    @Override
+    public boolean isStill(Stamp stored, Stamp expected) {
+        return this == WRITES_WITHOUT_COMPARING || stored.equals(expected);
+    }
+
+    private static final class Machine extends JobMachine {
+        private final JobMutants mistake;
+        private boolean hasLeftOutAWrite;
+        private boolean hasEndedEarly;
+        private long lastNow;
+
+        Machine(JobMutants mistake, JobTerm term) {
+            super(term, new WrongTakeover(mistake, term), new WrongBacklog(mistake, term));
+            this.mistake = mistake;
+        }
+
+        @Override
+        public List<JobAction> step(Turn turn, long now) {
+            lastNow = now;
+            List<JobAction> actions = new ArrayList<>();
+            for (JobAction action : super.step(mistake == IGNORES_THE_GROUP ? turn() : turn, now)) {
+                if (action instanceof JobAction.Write write) {
+                    actions.addAll(insteadOf(write, turn, now));
+                } else {
+                    actions.add(action);
+                }
+            }
+            return actions;
+        }
+
+        private List<JobAction> insteadOf(JobAction.Write write, Turn turn, long now) {
+            if (mistake == WRITES_NOTHING_AT_THE_START && write.begins().isEmpty() && !hasLeftOutAWrite) {
+                hasLeftOutAWrite = true;
+                written(true, now);
+                return step(turn, now);
+            }
+            hasLeftOutAWrite = true;
+            if (mistake == STARTS_BEFORE_THE_WRITE && write.begins().isPresent()) {
+                return List.of(write, new JobAction.Start(write.begins().get()));
+            }
+            return List.of(write);
+        }
+
+        @Override
+        public void timedOut() {
+            super.timedOut();
+            if (mistake == TAKES_A_TIMEOUT_FOR_THE_END) {
+                super.ended(Outcome.TIMED_OUT, "", lastNow);
+                hasEndedEarly = true;
+            }
+        }
+
+        @Override
+        public void ended(Outcome outcome, String detail, long now) {
+            if (!hasEndedEarly) {
+                super.ended(outcome, detail, now);
+            }
+            hasEndedEarly = false;
+        }
+
+        @Override
+        public void conflict(Optional<JobRecord> stored, long now) {
+            if (mistake == TAKES_A_CONFLICT_FOR_A_WRITE) {
+                written(true, now);
+            } else {
+                super.conflict(stored, now);
+            }
+        }
+
+        @Override
+        public void held(boolean isCertain) {
+            super.held(isCertain || mistake == TAKES_THE_KEY_FOR_CERTAIN);
+        }
+
+        @Override
+        boolean isReady(Turn turn) {
+            return mistake == BEGINS_DURING_ANOTHER_WRITE
+                    ? turn == Turn.FREE && turn() == Turn.FREE
+                    : super.isReady(turn);
+        }
+
+        @Override
+        boolean isOfLaterTerm(JobRecord other) {
+            return mistake != TAKES_A_LATER_TERM_FOR_AN_EARLIER && super.isOfLaterTerm(other);
+        }
+
+        @Override
+        boolean mayWrite() {
+            return mistake == WRITES_ON_WHEN_SUPERSEDED || super.mayWrite();
+        }
+
+        @Override
+        boolean mayStart(long time, long now) {
+            return super.mayStart(mistake == STARTS_WHATEVER_THE_WRITE_TOOK ? now : time, now);
+        }
+
+        @Override
+        boolean isStale(RunRecord run, long now) {
+            return mistake != STARTS_WHATEVER_THE_WRITE_TOOK && super.isStale(run, now);
+        }
+
+        @Override
+        long waitFor(Found what) {
+            return mistake == WAITS_FOR_NO_TEXT ? 0 : super.waitFor(what);
+        }
+    }
+
+    private static final class WrongTakeover extends Takeover {
+        private final JobMutants mistake;
+        private final JobTerm term;
+
+        WrongTakeover(JobMutants mistake, JobTerm term) {
+            super(term);
+            this.mistake = mistake;
+            this.term = term;
+        }
+
+        @Override
+        boolean isComplete(Found found) {
+            JobRecord record = found.record().orElse(null);
+            return record != null
+                    && switch (mistake) {
+                        case TRUSTS_ANY_STORED_RECORD -> true;
+                        case TRUSTS_A_TERM_THAT_HAS_NOT_STOPPED ->
+                            term.previous().orElse(-1) == record.term();
+                        case TRUSTS_THE_STOP_OF_ANY_TERM -> record.ending() != Ending.OPEN;
+                        case TRUSTS_NOTHING -> false;
+                        default -> super.isComplete(found);
+                    };
+        }
+
+        @Override
+        JobRecord adopt(Found found, long now, List<JobAction> actions) {
+            if (mistake == IGNORES_THE_TICKS_OF_OLD_NODES
+                    && found.former().isPresent()
+                    && found.record().isPresent()) {
+                return super.adopt(new Found(true, found.record(), OptionalLong.of(0)), now, actions);
+            }
+            return super.adopt(found, now, actions);
+        }
+
+        @Override
+        JobRecord withoutOpenRun(JobRecord record, long now, List<JobAction> actions) {
+            return mistake == LEAVES_A_LOST_RUN_OPEN ? record : super.withoutOpenRun(record, now, actions);
+        }
+
+        @Override
+        JobRecord byThisClock(JobRecord record, long now, List<JobAction> actions) {
+            return switch (mistake) {
+                case FOLLOWS_ITS_OWN_CLOCK ->
+                    record.withDue(Math.min(record.due(), term.ticks().after(now)));
+                case TRUSTS_A_WRONG_CLOCK -> record;
+                default -> super.byThisClock(record, now, actions);
+            };
+        }
+    }
+
+    private static final class WrongBacklog extends Backlog {
+        private final JobMutants mistake;
+
+        WrongBacklog(JobMutants mistake, JobTerm term) {
+            super(term);
+            this.mistake = mistake;
+        }
+
+        @Override
+        boolean isTooLate(long time, long now) {
+            return mistake != RUNS_ANY_LATE_TICK && super.isTooLate(time, now);
+        }
+
+        @Override
+        JobRecord handOver(JobRecord record) {
+            return mistake == FORGETS_THE_WAIT_AT_A_STOP ? record : super.handOver(record);
+        }
+
+        @Override
+        long skipsAfter(RunRecord run) {
+            long right = super.skipsAfter(run);
+            return mistake == SKIPS_FOR_A_RUN_THAT_HAS_WAITED && right < Ticks.END_OF_TIME ? 0 : right;
+        }
+
+        @Override
+        JobRecord settle(JobRecord record, RunRecord run, long now, List<JobAction> actions) {
+            JobRecord right = super.settle(record, run, now, actions);
+            return mistake == DROPS_TICKS_IN_SILENCE && right.due() != record.due()
+                    ? record.withDue(right.due())
+                    : right;
+        }
+    }
+}

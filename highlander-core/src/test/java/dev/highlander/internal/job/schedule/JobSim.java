@@ -1,0 +1,457 @@
+package dev.highlander.internal.job.schedule;
+
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.Ticks;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobSpec.Overlap;
+import dev.highlander.job.Schedule;
+import dev.highlander.job.Schedule.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+
+/**
+ * Three nodes that pass one key with three jobs among them. This class is their surroundings: clocks, the lock service, its store, and
+ * the faults. {@link SimulatedTerm} runs the real machines, and {@link JobJudge} checks the promises. One seed decides everything.
+ */
+final class JobSim {
+    static final long SECOND = 1000;
+    static final long LEASE = 8 * SECOND;
+    static final long GRACE = 10 * SECOND;
+    static final long LATE = GRACE + 15 * SECOND;
+    static final long SKEW = 10 * SECOND;
+
+    private static final long START = Instant.parse("2026-01-01T00:00:00.500Z").toEpochMilli();
+    private static final long CALM = START + 600 * SECOND;
+    private static final long END = CALM + 240 * SECOND;
+    private static final long DAY = 86_400 * SECOND;
+
+    enum Mode {
+        /** Crashes, freezes, lost keys, stops, pauses, and a store that is slow or down. */
+        STORE,
+        /** The same faults without a store. Texts are lost and late. */
+        NO_STORE,
+        /** As {@link #STORE}, and some terms belong to nodes that keep no records. */
+        OLD_NODES,
+        /** The same, and all nodes share the table of ticks. */
+        LEDGER,
+        /** As {@link #STORE}, with clocks that differ by seconds. */
+        SKEWED_CLOCKS,
+        /** As {@link #STORE}, with clocks that leap ahead by days, and back. */
+        WRONG_CLOCKS,
+        /** As {@link #STORE}, and a node that wakes from a freeze trusts its lost key for a moment. */
+        ZOMBIES,
+        /** Only orderly stops. */
+        ORDERLY,
+        ORDERLY_WITHOUT_STORE,
+        /** No faults, only runs by hand of jobs that have time for them. */
+        BY_HAND;
+
+        boolean hasStore() {
+            return this != NO_STORE && this != ORDERLY_WITHOUT_STORE;
+        }
+
+        boolean hasFaults() {
+            return this != ORDERLY && this != ORDERLY_WITHOUT_STORE && this != BY_HAND;
+        }
+    }
+
+    /** The parts that a mutant may replace. */
+    interface Parts {
+        default JobMachine machine(JobTerm term) {
+            return new JobMachine(term);
+        }
+
+        default boolean isStill(Stamp stored, Stamp expected) {
+            return stored.equals(expected);
+        }
+    }
+
+    /** A record as it is stored or told. It is turned into a text only when it is read, because that takes most of the time. */
+    record Text(JobRecord record, Stamp stamp) {
+        static final Text NONE = new Text(null, Stamp.NONE);
+    }
+
+    /** A job, and all that the lock service stores about it. */
+    static final class Job {
+        final JobSpec spec;
+        final long longestRun;
+        Text stored = Text.NONE;
+        long formerToken;
+        long formerTick = START;
+
+        Job(JobSpec spec, long longestRun) {
+            this.spec = spec;
+            this.longestRun = longestRun;
+        }
+
+        long after(long time) {
+            return new Ticks(spec.schedule()).after(time);
+        }
+
+        boolean is(Kind kind) {
+            return spec.schedule().kind() == kind;
+        }
+
+        String group() {
+            return spec.group().orElse(spec.name());
+        }
+
+        long enterFormer(long token) {
+            formerToken = Math.max(formerToken, token);
+            return formerTick;
+        }
+
+        boolean beginFormer(long token, long tick) {
+            boolean begins = token >= formerToken && tick > formerTick;
+            formerTick = begins ? tick : formerTick;
+            return begins;
+        }
+    }
+
+    /** One process. */
+    final class Node {
+        /** Long names of nodes make records outgrow their room. */
+        final String name = "node-" + ++processes + (chance(30) ? "/".repeat(50) : "");
+
+        final Map<Job, Text> told = new HashMap<>();
+        final Map<Job, JobRecord> remembered = new HashMap<>();
+        SimulatedTerm term;
+        long frozenUntil;
+        private long offset = mode == Mode.SKEWED_CLOCKS ? between(-SKEW, SKEW) : 0;
+        private boolean isDead;
+
+        long clock() {
+            return now + offset;
+        }
+
+        void after(long millis, Runnable work) {
+            JobSim.this.after(millis, () -> {
+                if (now < frozenUntil) {
+                    after(frozenUntil - now, work);
+                } else if (!isDead) {
+                    work.run();
+                }
+            });
+        }
+
+        void tell(Job job, JobRecord record) {
+            Stamp known = told.containsKey(job) ? told.get(job).stamp() : Stamp.NONE;
+            Stamp stamp = Stamp.above(known.version(), Math.max(known.token(), record.term()), "id");
+            told.put(job, new Text(record, stamp));
+            judge.told(job, record);
+            send(job);
+        }
+
+        void ask(Job job) {
+            nodes.forEach(other -> carry(other, () -> other.send(job)));
+        }
+
+        private void send(Job job) {
+            Text text = told.get(job);
+            if (text != null) {
+                nodes.forEach(other -> carry(other, () -> other.hear(job, text)));
+            }
+        }
+
+        private void hear(Job job, Text text) {
+            if (!told.containsKey(job) || text.stamp().isAfter(told.get(job).stamp())) {
+                told.put(job, text);
+                if (term != null) {
+                    term.heard(job);
+                }
+            }
+        }
+    }
+
+    private record Event(long at, long number, Runnable work) {}
+
+    final Mode mode;
+    final Parts parts;
+    final List<Job> jobs = new ArrayList<>();
+    final JobJudge judge;
+    long now = START;
+
+    private final long seed;
+    private final SplittableRandom random;
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
+    private final List<Node> nodes = new ArrayList<>();
+    private long numbers;
+    private int processes;
+    private long token;
+    private SimulatedTerm holder;
+    private long storeDownUntil;
+    private long textsLostUntil;
+
+    JobSim(Mode mode, long seed, Parts parts) {
+        this.mode = mode;
+        this.seed = seed;
+        this.parts = parts;
+        this.random = new SplittableRandom(seed);
+        this.judge = new JobJudge(this);
+        for (int i = 0; i < 3; i++) {
+            jobs.add(job("job-" + i, i == 0 ? between(0, 1) : between(0, 4)));
+            nodes.add(new Node());
+        }
+    }
+
+    private Job job(String name, long kind) {
+        long period = List.of(10, 60, 7, 45, 5).get((int) kind) * SECOND;
+        Schedule schedule = kind == 0
+                ? Schedule.calendar(
+                        "every 10 s",
+                        after -> Optional.of(Instant.ofEpochSecond(after.getEpochSecond() / 10 * 10 + 10)))
+                : kind == 1
+                        ? Schedule.cron("* * * * *")
+                        : kind < 4
+                                ? Schedule.fixedRate(Duration.ofMillis(period))
+                                : Schedule.fixedDelay(Duration.ofMillis(period));
+        JobSpec spec = JobSpec.of(name, schedule, run -> {}).overlap(chance(50) ? Overlap.SKIP : Overlap.WAIT);
+        if (mode == Mode.BY_HAND) {
+            return new Job(spec, period * 9 / 10);
+        }
+        spec = chance(50) ? spec.group("group") : spec;
+        spec = chance(50) ? spec.retries(2, Duration.ofMillis(between(100, 8 * SECOND))) : spec;
+        spec = chance(30) ? spec.timeLimit(Duration.ofSeconds(between(2, 20))) : spec;
+        spec = chance(20) ? spec.catchUp(Duration.ofSeconds(50)) : spec;
+        spec = mode.hasFaults() && chance(10) ? spec.withoutLateTicks() : spec;
+        spec = mode == Mode.LEDGER && kind < 2 ? spec.formerId(name) : spec;
+        return new Job(spec, chance(50) ? SECOND : 25 * SECOND);
+    }
+
+    /** @throws AssertionError if a promise is broken */
+    JobJudge run() {
+        grantAfter(0);
+        after(SECOND, this::eachSecond);
+        while (now < END) {
+            Event next = events.remove();
+            now = next.at;
+            next.work.run();
+            check(numbers < 200_000, "the nodes spin");
+        }
+        judge.atTheEnd(CALM + 20 * SECOND);
+        return judge;
+    }
+
+    void check(boolean holds, String broken) {
+        if (!holds) {
+            throw new AssertionError(mode + ", seed " + seed + ", at " + Instant.ofEpochMilli(now) + ": " + broken);
+        }
+    }
+
+    boolean chance(int percent) {
+        return random.nextInt(100) < percent;
+    }
+
+    long between(long least, long most) {
+        return random.nextLong(least, most + 1);
+    }
+
+    boolean isHolder(SimulatedTerm term) {
+        return term == holder;
+    }
+
+    boolean isStormy() {
+        return now < CALM && mode.hasFaults();
+    }
+
+    /** Whether runs may fail or hang. */
+    boolean areRunsWild() {
+        return now < CALM && mode != Mode.BY_HAND;
+    }
+
+    void after(long millis, Runnable work) {
+        events.add(new Event(now + millis, numbers++, work));
+    }
+
+    private void carry(Node to, Runnable arrival) {
+        if (!isStormy() || (now >= textsLostUntil && chance(80))) {
+            to.after(isStormy() && chance(10) ? between(1, 30 * SECOND) : between(1, 20), arrival);
+        }
+    }
+
+    /** Sends a statement, which may take effect long after it has failed. {@code statement} returns what follows on the node. */
+    void useStore(Node node, Supplier<Runnable> statement, Runnable failed) {
+        if (isStormy() && (now < storeDownUntil || chance(3))) {
+            if (now >= storeDownUntil || chance(2)) {
+                after(between(1, 20 * SECOND), () -> {
+                    Runnable unused = statement.get();
+                });
+            }
+            node.after(between(1, 2 * SECOND), failed);
+            return;
+        }
+        after(latency(), () -> {
+            node.after(latency(), statement.get());
+            aim();
+        });
+    }
+
+    private long latency() {
+        return isStormy() && chance(2) ? between(1, 10 * SECOND) : between(1, 20);
+    }
+
+    /** Marks a delicate moment. Faults at random times would hardly ever hit one. */
+    void aim() {
+        if (now < CALM && mode != Mode.BY_HAND && chance(2)) {
+            after(between(0, 10), this::fault);
+        }
+    }
+
+    private void eachSecond() {
+        after(SECOND, this::eachSecond);
+        if (holder != null && now > holder.node.frozenUntil) {
+            holder.checkForStalls();
+        }
+        if (mode == Mode.BY_HAND) {
+            if (now % (200 * SECOND) < SECOND && holder != null) {
+                jobs.forEach(job -> after(between(0, 10 * SECOND), () -> holder.runNow(job)));
+            }
+        } else if (now < CALM && chance(4)) {
+            after(between(0, SECOND), this::fault);
+        } else if (now >= CALM && mode == Mode.WRONG_CLOCKS) {
+            nodes.forEach(node -> setClock(node, 0));
+        }
+    }
+
+    private void fault() {
+        SimulatedTerm term = holder;
+        if (term == null || now < term.node.frozenUntil || now >= CALM) {
+            return;
+        }
+        switch ((int) between(0, mode.hasFaults() ? 10 : 2)) {
+            case 0 -> term.runNow(jobs.get((int) between(0, 2)));
+            case 1, 2 -> term.stop(false);
+            case 3 -> term.stop(chance(50));
+            case 4, 5 -> crash(term.node);
+            case 6 -> freeze(term);
+            case 7 -> lose(term);
+            case 8 -> term.doubt(between(1, 2 * SECOND));
+            case 9 -> {
+                storeDownUntil = now + between(SECOND, 90 * SECOND);
+                textsLostUntil = now + between(SECOND, 30 * SECOND);
+            }
+            default -> {
+                if (mode == Mode.WRONG_CLOCKS) {
+                    setClock(term.node, term.node.offset == 0 ? between(2 * DAY, 5 * DAY) : 0);
+                } else {
+                    freeze(term);
+                }
+            }
+        }
+    }
+
+    private void setClock(Node node, long offset) {
+        if (node.offset != offset) {
+            node.offset = offset;
+            if (node.term != null) {
+                node.after(0, node.term::wake);
+            }
+        }
+    }
+
+    void crash(Node node) {
+        SimulatedTerm term = node.term;
+        replace(node);
+        if (term != null) {
+            takeOver(term);
+        }
+    }
+
+    private void replace(Node node) {
+        node.isDead = true;
+        Node next = new Node();
+        nodes.set(nodes.indexOf(node), next);
+        if (!mode.hasStore()) {
+            jobs.forEach(next::ask);
+        }
+    }
+
+    private void freeze(SimulatedTerm term) {
+        Node node = term.node;
+        if (chance(30)) {
+            node.frozenUntil = now + between(1, LEASE / 2);
+            return;
+        }
+        node.frozenUntil = Math.min(now + between(LEASE, 60 * SECOND), CALM + LEASE);
+        long noticed = node.frozenUntil + between(1, mode == Mode.ZOMBIES ? LEASE / 2 : 50);
+        term.trustedUntil = mode == Mode.ZOMBIES ? noticed : now;
+        node.after(noticed - now, term::end);
+        takeOver(term);
+    }
+
+    private void lose(SimulatedTerm term) {
+        term.trustedUntil = now + between(0, 2 * SECOND);
+        takeOver(term);
+        term.end();
+    }
+
+    private void takeOver(SimulatedTerm term) {
+        if (holder == term) {
+            holder = null;
+            judge.forgetRunsOf(term);
+            grantAfter(chance(15) ? downtime() : between(3 * SECOND, LATE - GRACE));
+        }
+    }
+
+    private long downtime() {
+        return Math.max(3 * SECOND, Math.min(CALM - now, between(20 * SECOND, 150 * SECOND)));
+    }
+
+    /** The child of a term has ended. */
+    void release(SimulatedTerm term, boolean isPaused) {
+        term.node.term = null;
+        if (holder == term) {
+            holder = null;
+            if (chance(50)) {
+                replace(term.node);
+            }
+            grantAfter(isPaused ? downtime() : between(1, SECOND));
+        }
+    }
+
+    private void grantAfter(long millis) {
+        after(millis, () -> {
+            Node node = nodes.get((int) between(0, 2));
+            boolean hasOldNodes = mode == Mode.OLD_NODES || mode == Mode.LEDGER;
+            if (node.term != null || now < node.frozenUntil) {
+                grantAfter(100);
+            } else if (hasOldNodes && isStormy() && chance(30)) {
+                runOldTerm(++token, Math.min(CALM, now + between(1, 70 * SECOND)));
+            } else {
+                boolean isKnown = token > 0 && (hasOldNodes || !isStormy() || chance(85));
+                OptionalLong previous = isKnown ? OptionalLong.of(token) : OptionalLong.empty();
+                holder = new SimulatedTerm(this, node, ++token, previous);
+                node.term = holder;
+                holder.wake();
+            }
+        });
+    }
+
+    /** A node of 0.2.0 runs the ticks of calendars that fall into its term. Its rates and delays have other ticks. */
+    private void runOldTerm(long oldToken, long until) {
+        for (Job job : jobs) {
+            job.enterFormer(oldToken);
+            for (long tick = job.after(now); job.is(Kind.CALENDAR) && tick < until; tick = job.after(tick)) {
+                long due = tick;
+                after(tick - now, () -> {
+                    if (mode != Mode.LEDGER || job.beginFormer(oldToken, due)) {
+                        judge.beginsOnAnOldNode(job, due);
+                    }
+                });
+            }
+        }
+        grantAfter(until - now + between(1, SECOND));
+    }
+}

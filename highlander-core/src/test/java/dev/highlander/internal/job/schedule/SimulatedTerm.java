@@ -1,0 +1,365 @@
+package dev.highlander.internal.job.schedule;
+
+import static dev.highlander.internal.job.record.JobRecord.NEVER;
+import static dev.highlander.internal.job.schedule.JobSim.SECOND;
+
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.schedule.JobSim.Job;
+import dev.highlander.internal.job.schedule.JobSim.Mode;
+import dev.highlander.internal.job.schedule.JobSim.Node;
+import dev.highlander.internal.job.schedule.JobSim.Text;
+import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.shared.Stamp;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Key;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** One term in a {@link JobSim}. It carries out the actions of real machines as {@code JobsChild} and its helpers do. */
+final class SimulatedTerm {
+    final Node node;
+    final long since;
+    long trustedUntil = NEVER;
+
+    private final JobSim sim;
+    private final long token;
+    private final List<Runner> runners = new ArrayList<>();
+    private long doubtedUntil;
+    private boolean isStopping;
+    private boolean isPaused;
+    private boolean isOver;
+    private boolean isFinished;
+
+    SimulatedTerm(JobSim sim, Node node, long token, OptionalLong previous) {
+        this.sim = sim;
+        this.node = node;
+        this.token = token;
+        this.since = node.clock();
+        for (Job job : sim.jobs) {
+            JobTerm term = new JobTerm(
+                    Key.of("key"), job.spec, node.name, token, previous, since, JobSim.LATE, JobSim.LEASE, SECOND);
+            runners.add(new Runner(job, sim.parts.machine(term)));
+        }
+    }
+
+    boolean isHeld() {
+        return sim.now < trustedUntil && sim.now >= doubtedUntil;
+    }
+
+    void wake() {
+        runners.forEach(each -> each.on(() -> {}));
+    }
+
+    void doubt(long millis) {
+        doubtedUntil = sim.now + millis;
+        node.after(millis, this::wake);
+    }
+
+    void heard(Job job) {
+        Runner runner = runners.get(sim.jobs.indexOf(job));
+        if (runner.hasAsked && runner.machine.record().isEmpty()) {
+            runner.foundTold();
+        }
+    }
+
+    void runNow(Job job) {
+        Runner runner = runners.get(sim.jobs.indexOf(job));
+        if (!isStopping && !isOver) {
+            runner.isAsked = true;
+            runner.on(() -> runner.machine.runNow("somebody", runner.turn(), node.clock()));
+        }
+    }
+
+    void stop(boolean pause) {
+        if (!isStopping) {
+            isStopping = true;
+            isPaused = pause;
+            node.after(JobSim.GRACE, () -> {
+                boolean hasReason = isOver || sim.mode.hasFaults() || !isIdle() || sim.now - lastEnd() < SECOND;
+                sim.check(hasReason, "an orderly stop stalls");
+                end();
+            });
+            wake();
+        }
+    }
+
+    private long lastEnd() {
+        return runners.stream().mapToLong(each -> each.endedAt).max().orElseThrow();
+    }
+
+    /** Interrupts all runs, and ends with the last of them. A run that ignores this halts the process. */
+    void end() {
+        if (!isOver) {
+            isOver = true;
+            runners.forEach(Runner::interrupt);
+            node.after(0, this::finishIfIdle);
+            node.after(2 * SECOND, () -> {
+                if (!isFinished) {
+                    sim.crash(node);
+                }
+            });
+        }
+    }
+
+    private boolean isIdle() {
+        return runners.stream().allMatch(each -> each.run == null);
+    }
+
+    private void finishIfIdle() {
+        if (isOver && !isFinished && isIdle()) {
+            isFinished = true;
+            trustedUntil = 0;
+            runners.forEach(Runner::finish);
+            sim.release(this, isPaused);
+        }
+    }
+
+    void checkForStalls() {
+        if (isHeld() && sim.now > doubtedUntil && !isStopping && !isOver) {
+            runners.forEach(Runner::checkForStall);
+        }
+    }
+
+    private final class Runner {
+        private final Job job;
+        private final JobMachine machine;
+        private Stamp expected = Stamp.NONE;
+        private OptionalLong former = OptionalLong.empty();
+        private boolean hasAsked;
+        private boolean isWriting;
+        private boolean isAsked;
+        private long timer = NEVER;
+        private RunRecord run;
+        private boolean ignoresInterrupts;
+        private long endedAt;
+
+        Runner(Job job, JobMachine machine) {
+            this.job = job;
+            this.machine = machine;
+        }
+
+        private List<Runner> group() {
+            return runners.stream()
+                    .filter(each -> each.job.group().equals(job.group()))
+                    .toList();
+        }
+
+        Turn turn() {
+            return group().stream().map(each -> each.machine.turn()).reduce(Turn.FREE, Turn::and);
+        }
+
+        void on(Runnable event) {
+            if (isFinished) {
+                return;
+            }
+            machine.held(isHeld());
+            event.run();
+            group().stream()
+                    .sorted(Comparator.comparingLong(each -> each.machine.wantsSince()))
+                    .toList()
+                    .forEach(Runner::step);
+            if (isStopping && runners.stream().allMatch(each -> each.machine.isDone())) {
+                end();
+            }
+        }
+
+        private void step() {
+            long now = node.clock();
+            machine.held(isHeld());
+            if (isOver) {
+                machine.abandon(false);
+            } else if (isStopping) {
+                machine.stop(isPaused, now);
+            }
+            machine.step(turn(), now).forEach(this::perform);
+            long wait = machine.wakeAt() - now;
+            sim.check(wait > 0, job.spec + " spins");
+            if (machine.wakeAt() != NEVER && !isOver && sim.now + wait != timer) {
+                long at = sim.now + wait;
+                timer = at;
+                node.after(wait, () -> {
+                    if (timer == at) {
+                        on(() -> {});
+                    }
+                });
+            }
+        }
+
+        /** The runner has no timer but the one that the machine asks for, so a forgotten one shows. */
+        void checkForStall() {
+            JobRecord record = machine.record().orElse(null);
+            if (record != null && !isWriting && run == null && turn() == Turn.FREE) {
+                boolean isDue = isAsked || Math.min(record.due(), record.retryAt()) < node.clock();
+                sim.check(!isDue || sim.mode == Mode.WRONG_CLOCKS, job.spec + " stalls");
+            }
+        }
+
+        private void perform(JobAction action) {
+            if (action instanceof JobAction.Read) {
+                read();
+            } else if (action instanceof JobAction.Write write) {
+                isWriting = true;
+                sim.aim();
+                write(write);
+            } else if (action instanceof JobAction.Start start) {
+                start(start.run());
+            } else if (action instanceof JobAction.Account account) {
+                isAsked &= !account.entry().byHand() || account.entry().attempt() > 0;
+                sim.judge.logged(job, account.entry(), node.clock());
+            } else if (action instanceof JobAction.Superseded) {
+                end();
+            }
+        }
+
+        private void read() {
+            if (sim.mode.hasStore()) {
+                sim.useStore(node, this::readNow, () -> again(this::read));
+                return;
+            }
+            if (!hasAsked) {
+                hasAsked = true;
+                node.ask(job);
+            }
+            node.after(0, this::foundTold);
+        }
+
+        private Runnable readNow() {
+            Text text = job.stored;
+            OptionalLong begun = job.spec.formerId().isPresent() ? OptionalLong.of(job.enterFormer(token)) : former;
+            return () -> {
+                expected = text.stamp();
+                former = begun;
+                on(() -> machine.found(new Found(true, latestOf(text), former), node.clock()));
+            };
+        }
+
+        private Optional<JobRecord> latestOf(Text text) {
+            JobRecord own = node.remembered.get(job);
+            return sim.judge.read(job, text).map(stored -> own != null && own.term() == stored.term() ? own : stored);
+        }
+
+        private Optional<JobRecord> told() {
+            return sim.judge.read(job, node.told.getOrDefault(job, Text.NONE));
+        }
+
+        void foundTold() {
+            on(() -> machine.found(new Found(false, told(), former), node.clock()));
+        }
+
+        private void again(Runnable work) {
+            node.after(SECOND / 2, () -> {
+                if (!isOver) {
+                    work.run();
+                }
+            });
+        }
+
+        private void write(JobAction.Write write) {
+            if (!sim.mode.hasStore()) {
+                if (isHeld()) {
+                    node.tell(job, write.record());
+                }
+                node.after(sim.between(0, 5), () -> written(true));
+                return;
+            }
+            store(write, expected, new Text(write.record(), Stamp.above(expected.version(), token, "id")));
+        }
+
+        private void store(JobAction.Write write, Stamp before, Text text) {
+            Runnable again = () -> again(() -> store(write, before, text));
+            sim.useStore(node, () -> storeNow(write, before, text, again), again);
+        }
+
+        private Runnable storeNow(JobAction.Write write, Stamp before, Text text, Runnable again) {
+            if (sim.parts.isStill(job.stored.stamp(), before)) {
+                job.stored = text;
+                sim.judge.stored(job, write.record());
+            }
+            Text stored = job.stored;
+            boolean mayBegin = !stored.stamp().equals(text.stamp())
+                    || write.begins()
+                            .filter(each -> each.attempt() == 1 && !each.byHand() && former.isPresent())
+                            .map(each -> job.beginFormer(token, each.tick().toEpochMilli()))
+                            .orElse(true);
+            return () -> {
+                if (stored.stamp().equals(text.stamp())) {
+                    expected = text.stamp();
+                    written(mayBegin);
+                } else if (isHeld()) {
+                    expected = stored.stamp();
+                    isWriting = false;
+                    on(() -> machine.conflict(latestOf(stored), node.clock()));
+                } else {
+                    again.run();
+                }
+            };
+        }
+
+        private void written(boolean mayBegin) {
+            isWriting = false;
+            on(() -> machine.written(mayBegin, node.clock()));
+        }
+
+        private void start(RunRecord entry) {
+            if (isOver) {
+                machine.ended(Outcome.LOST, "its term ended first", node.clock());
+                return;
+            }
+            sim.judge.begins(job, entry, SimulatedTerm.this);
+            sim.aim();
+            run = entry;
+            isAsked &= !entry.byHand();
+            boolean hangs = sim.areRunsWild() && sim.chance(3);
+            ignoresInterrupts = hangs && sim.mode.hasFaults() && sim.chance(50);
+            Outcome outcome = sim.areRunsWild() && sim.chance(20) ? Outcome.FAILED : Outcome.SUCCEEDED;
+            endAfter(hangs ? sim.between(30 * SECOND, 100 * SECOND) : sim.between(1, job.longestRun), outcome);
+            job.spec
+                    .timeLimit()
+                    .ifPresent(limit -> afterOfThisRun(limit.toMillis(), () -> {
+                        interrupt();
+                        on(machine::timedOut);
+                    }));
+        }
+
+        @SuppressWarnings("ReferenceEquality")
+        private void afterOfThisRun(long millis, Runnable work) {
+            RunRecord present = run;
+            node.after(millis, () -> {
+                if (run == present) {
+                    work.run();
+                }
+            });
+        }
+
+        void interrupt() {
+            if (run != null && !ignoresInterrupts) {
+                endAfter(sim.between(1, 200), Outcome.LOST);
+            }
+        }
+
+        private void endAfter(long millis, Outcome outcome) {
+            afterOfThisRun(millis, () -> {
+                sim.judge.ends(job, run, outcome, SimulatedTerm.this);
+                run = null;
+                endedAt = sim.now;
+                on(() -> machine.ended(outcome, "", node.clock()));
+                finishIfIdle();
+            });
+        }
+
+        void finish() {
+            step();
+            sim.check(!isAsked, "a request to run " + job.spec + " is dropped in silence");
+            machine.record().ifPresent(last -> {
+                node.remembered.put(job, last);
+                if (told().filter(told -> told.term() == last.term()).isPresent()) {
+                    node.tell(job, last);
+                }
+            });
+        }
+    }
+}

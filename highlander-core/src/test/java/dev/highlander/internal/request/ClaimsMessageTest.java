@@ -1,0 +1,40 @@
+package dev.highlander.internal.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.internal.request.ClaimsMessage.Claim;
+import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ClaimsMessageTest {
+    private static final Claim FAILED = new Claim(Key.of("mail relay"), Share.HAS, "Failed.");
+    private static final Claim DRAINED = new Claim(Key.of("poller"), Share.LEAVES, "");
+
+    @Test
+    void nodes_of_all_versions_understand_each_other() {
+        String text = "claims 7 web-1 whole mail+relay has Failed. poller leaves ";
+        Claim healthy = new Claim(Key.of("healthy"), Share.HAS, "");
+
+        assertThat(ClaimsMessage.write("7", "web-1", Stream.of(DRAINED, healthy, FAILED)))
+                .isEqualTo(text);
+        assertThat(ClaimsMessage.in(List.of("claims 7 web-1 whole", text, "claims 8 b whole broken", "roll 9 all")))
+                .containsExactly(new ClaimsMessage("7", "web-1", true, List.of(FAILED, DRAINED)));
+    }
+
+    @Test
+    void a_long_list_loses_its_plain_standbys_and_says_so() {
+        Stream<Claim> standbys = IntStream.range(0, 1000).mapToObj(i -> new Claim(Key.of("key-" + i), Share.WAITS, ""));
+
+        String text = ClaimsMessage.write("7", "web-1", Stream.concat(standbys, Stream.of(DRAINED, FAILED)));
+
+        assertThat(text).hasSizeLessThanOrEqualTo(Messages.MAX_LENGTH);
+        ClaimsMessage read = ClaimsMessage.in(List.of(text)).get(0);
+        assertThat(read.isWhole()).isFalse();
+        assertThat(read.claims()).startsWith(FAILED, DRAINED);
+    }
+}

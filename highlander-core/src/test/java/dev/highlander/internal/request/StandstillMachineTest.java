@@ -1,0 +1,202 @@
+package dev.highlander.internal.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.Standstill;
+import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.request.StandstillMachine.Action;
+import dev.highlander.internal.request.StandstillMessage.Begin;
+import dev.highlander.internal.request.StandstillMessage.Change;
+import dev.highlander.internal.request.StandstillMessage.End;
+import dev.highlander.internal.request.StandstillMessage.Present;
+import dev.highlander.internal.request.StandstillMessage.Subject;
+import dev.highlander.internal.shared.Gossip;
+import dev.highlander.internal.shared.GossipMessage;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.Stamp;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+/** Orders of events that are rare in {@link StandstillSimulationTest}, stepped by hand. */
+class StandstillMachineTest {
+    private static final long ANSWER_NANOS = 1_000_000_000L;
+    private static final Begin PAUSE = new Begin(new Standstill(Kind.KEY, "relay", "anna", Instant.EPOCH, false));
+    private static final Begin STORED_PAUSE = new Begin(new Standstill(Kind.KEY, "relay", "ben", Instant.EPOCH, true));
+    private static final End RESUME = new End(PAUSE.subject(), Instant.EPOCH, "carl");
+
+    private final StandstillMachine machine = new StandstillMachine("7", List.of("web-1"), true, ANSWER_NANOS);
+    private final List<String> said = new ArrayList<>();
+    private List<SharedRecord> notes = List.of();
+    private boolean hasTable = true;
+    private boolean isLocked;
+    private long now;
+
+    private static SharedRecord record(Change change, long version) {
+        return new SharedRecord(change.subject().id(), new Stamp(0, version, "a"), StandstillMessage.write(change));
+    }
+
+    private void carryOut(List<Action> first) {
+        Queue<Action> actions = new ArrayDeque<>(first);
+        while (!actions.isEmpty()) {
+            Action action = actions.remove();
+            if (action instanceof Action.Say say) {
+                said.add(say.text());
+            } else if (action instanceof Action.Load load && isLocked) {
+                actions.addAll(machine.failed(load.number(), "It is locked.", now));
+            } else if (action instanceof Action.Load load) {
+                actions.addAll(machine.read(notes, now));
+                actions.addAll(machine.loaded(load.number(), hasTable, now));
+            }
+        }
+    }
+
+    private void connect(SharedRecord... stored) {
+        notes = List.of(stored);
+        carryOut(machine.connected(now));
+    }
+
+    private void nextRead(SharedRecord... stored) {
+        notes = List.of(stored);
+        now += StandstillMachine.READ_NANOS;
+        carryOut(machine.tick(now));
+    }
+
+    private void hear(String text) {
+        carryOut(machine.hear(text, now));
+    }
+
+    private void hearCopy(SharedRecord record) {
+        hear(GossipMessage.write(new GossipMessage.Copy(record)));
+    }
+
+    private void hearOldNode(Begin obeyed) {
+        hear(StandstillMessage.write(new Present(obeyed.what())));
+    }
+
+    private Collection<Standstill> obeyed() {
+        return machine.standstills().all();
+    }
+
+    @Test
+    void an_outdated_read_does_not_end_a_newer_pause() {
+        connect(record(STORED_PAUSE, 1));
+        hearCopy(record(PAUSE, 3));
+        nextRead(record(RESUME, 2));
+
+        assertThat(obeyed()).containsExactly(PAUSE.what());
+    }
+
+    @Test
+    void a_late_text_revives_nothing_while_the_store_is_locked() {
+        connect(record(RESUME, 2));
+        isLocked = true;
+        hear(record(STORED_PAUSE, 1).text());
+
+        assertThat(obeyed()).isEmpty();
+        assertThat(machine.trouble()).isEqualTo("It is locked.");
+    }
+
+    @Test
+    void a_late_text_does_not_revive_a_deleted_note() {
+        connect(SharedRecord.of(PAUSE.subject().id(), StandstillMessage.write(STORED_PAUSE)));
+        assertThat(obeyed()).containsExactly(STORED_PAUSE.what());
+        nextRead();
+        isLocked = true;
+        hear(StandstillMessage.write(STORED_PAUSE));
+
+        assertThat(obeyed()).isEmpty();
+    }
+
+    @Test
+    void an_end_that_overtakes_its_pause_wins() {
+        connect();
+        hear(record(RESUME, 2).text());
+        hear(record(PAUSE, 1).text());
+
+        assertThat(obeyed()).isEmpty();
+        assertThat(machine.ender(PAUSE.subject().id())).contains("carl");
+    }
+
+    @Test
+    void a_node_without_a_store_learns_from_others_that_a_stored_pause_has_ended() {
+        hasTable = false;
+        connect();
+        hear(record(STORED_PAUSE, 1).text());
+        assertThat(obeyed()).hasSize(1);
+
+        hearCopy(record(RESUME, 2));
+        assertThat(obeyed()).isEmpty();
+    }
+
+    @Test
+    void an_empty_read_does_not_prove_that_there_is_a_store() {
+        machine.read(List.of(), now);
+        machine.connected(now);
+        assertThat(machine.isInformed(now)).isFalse();
+
+        machine.loaded(1, true, now);
+        assertThat(machine.isInformed(now)).isTrue();
+    }
+
+    @Test
+    void a_forged_token_blocks_no_request() {
+        connect();
+        SharedRecord forged = new SharedRecord(
+                PAUSE.subject().id(), new Stamp(Long.MAX_VALUE, 1, "a"), StandstillMessage.write(RESUME));
+        hearCopy(forged);
+        hear(forged.text());
+        hear(record(PAUSE, machine.highestVersion() + 1).text());
+
+        assertThat(obeyed()).containsExactly(PAUSE.what());
+    }
+
+    @Test
+    void a_drain_outlives_the_pruning_of_its_record_and_can_still_be_ended() {
+        Begin drain = new Begin(new Standstill(Kind.NODE, "web-1", "anna", Instant.EPOCH, false));
+        connect();
+        hear(record(drain, 1).text());
+        for (int version = 2; version < Gossip.MOST_SPENT + 2; version++) {
+            hearCopy(new SharedRecord("r" + version, new Stamp(0, version, "a"), "spent"));
+        }
+        assertThat(obeyed()).containsExactly(drain.what());
+
+        hear(StandstillMessage.write(new End(new Subject(Kind.NODE, "web-1"), Instant.EPOCH, "ben")));
+        assertThat(obeyed()).isEmpty();
+    }
+
+    @Test
+    void a_pause_that_only_an_old_node_remembers_is_learnt_at_the_start() {
+        hasTable = false;
+        connect();
+        assertThat(said).singleElement().asString().endsWith(";standstills");
+        hearOldNode(PAUSE);
+
+        assertThat(obeyed()).containsExactly(PAUSE.what());
+    }
+
+    @Test
+    void an_old_node_that_has_missed_an_end_is_told_again() {
+        connect(record(STORED_PAUSE, 1));
+        nextRead(record(RESUME, 2));
+        hearOldNode(STORED_PAUSE);
+
+        assertThat(said).containsExactly(record(RESUME, 2).text());
+        assertThat(obeyed()).isEmpty();
+    }
+
+    @Test
+    void an_old_node_is_not_told_to_end_a_pause_that_is_still_stored() {
+        connect(record(STORED_PAUSE, 1));
+        hear(record(STORED_PAUSE, 1).text());
+        hearCopy(record(RESUME, 2));
+        hearOldNode(STORED_PAUSE);
+
+        assertThat(said).isEmpty();
+        assertThat(obeyed()).containsExactly(STORED_PAUSE.what());
+    }
+}

@@ -1,0 +1,72 @@
+package dev.highlander.internal.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.Standstill;
+import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.request.StandstillMessage.Begin;
+import dev.highlander.internal.request.StandstillMessage.End;
+import dev.highlander.internal.request.StandstillMessage.Here;
+import dev.highlander.internal.request.StandstillMessage.Obeys;
+import dev.highlander.internal.request.StandstillMessage.Present;
+import dev.highlander.internal.request.StandstillMessage.Roll;
+import dev.highlander.internal.request.StandstillMessage.Stand;
+import dev.highlander.internal.request.StandstillMessage.Standstills;
+import dev.highlander.internal.request.StandstillMessage.Subject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The file has the messages that nodes of all versions exchange. Never change a line or its meaning; add new ones. */
+class StandstillMessageTest {
+    private static final Path FILE = Path.of("src/test/resources/promises/standstills.txt");
+    private static final Instant AT = Instant.ofEpochMilli(1766);
+
+    private static Map<String, StandstillMessage> meanings() {
+        Map<String, StandstillMessage> all = new TreeMap<>();
+        all.put("go key mail+relay 1766 anna", new End(new Subject(Kind.KEY, "mail relay"), AT, "anna"));
+        all.put("obeys 7 8 busy b", new Obeys("7", "8", true, "b"));
+        all.put("obeys 7 8 idle b", new Obeys("7", "8", false, "b"));
+        all.put(
+                "standstill node web-1 1766 lasting anna",
+                new Begin(new Standstill(Kind.NODE, "web-1", "anna", AT, true)));
+        all.put("standstills", new Standstills());
+        all.put(
+                "stands key mail+relay 1766 passing anna",
+                new Present(new Standstill(Kind.KEY, "mail relay", "anna", AT, false)));
+        all.put("roll 9 all", new Roll("9", Optional.empty()));
+        all.put("roll 9 node web-1", new Roll("9", Optional.of(new Subject(Kind.NODE, "web-1"))));
+        all.put(
+                "here 9 7 web-1%3A417 web-1 3 still No. 1 web-1",
+                new Here("9", "7", "web-1:417", "web-1", 3, Stand.STILL, "No.", List.of("web-1"), ""));
+        all.put(
+                "here 9 7 b b 0 apart  0 Refused.",
+                new Here("9", "7", "b", "b", 0, Stand.APART, "", List.of(), "Refused."));
+        return all;
+    }
+
+    @Test
+    void nodes_of_all_versions_understand_each_other() throws IOException {
+        Map<String, StandstillMessage> meanings = meanings();
+
+        assertThat(Files.readAllLines(FILE)).containsExactlyElementsOf(meanings.keySet());
+        meanings.forEach((said, meaning) -> {
+            assertThat(StandstillMessage.parse(said)).containsExactly(meaning);
+            assertThat(StandstillMessage.write(meaning)).isEqualTo(said);
+        });
+    }
+
+    @Test
+    void broken_messages_are_left_out() {
+        assertThat(
+                        StandstillMessage.parse(
+                                "standstill city a 1 lasting b;standstill node a b lasting c;go node a 1;roll 9;here 9 7 a a 3 still  2 a;here 9 7 a%0Ab a 3 still  0"))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,42 @@
+package dev.highlander.store.internal.protocol;
+
+import dev.highlander.spi.Moment;
+import dev.highlander.store.spi.Item;
+import org.jspecify.annotations.Nullable;
+
+/** One life of this node in the store. A life that has ended never goes on. */
+final class Life {
+    final String id;
+    final String name;
+    final Moment began;
+
+    /** The latest version that this node knows, from a reply or a view; null until the creation is answered. */
+    @Nullable
+    Item latest;
+
+    /** When the latest heartbeat in a view was sent; null until a view has shown the life. */
+    @Nullable
+    Moment confirmed;
+
+    /** The time of the write that {@link #confirmed} is about. */
+    long confirmedWrite;
+
+    long beatAt;
+    /** Texts are written at once, unless a heartbeat has just failed. */
+    long textsAt;
+    /** When the latest heartbeat that was answered has to be in the view. */
+    long showsBy = Long.MAX_VALUE;
+
+    /** The holds that are not released, including lost ones. */
+    int holds;
+
+    Life(String id, Moment began) {
+        this.id = id;
+        this.name = RecordNames.ofLife(id);
+        this.began = began;
+    }
+
+    boolean isRecordOf(@Nullable Reading reading) {
+        return reading != null && latest != null && reading.item().birth().equals(latest.birth()) && !reading.isOver();
+    }
+}

@@ -1,0 +1,89 @@
+package dev.highlander.store.internal.protocol;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the actions of a step and the time of the next one, and paces the writes. A record has one write at a time. */
+final class StepActions {
+    private final StoreRules rules;
+    private final List<Action> actions = new ArrayList<>();
+    private final Set<String> inFlight = new HashSet<>();
+    private final Map<String, Attempt> attempts = new HashMap<>();
+    private long pausedUntil;
+    private long wakeAt;
+
+    /** A write to one version of a record. It is not repeated before {@code again}, because the view lags behind the reply. */
+    private record Attempt(@Nullable Reading about, long again) {}
+
+    StepActions(StoreRules rules) {
+        this.rules = rules;
+    }
+
+    void beginStep(long now) {
+        wakeAt = Long.MAX_VALUE;
+        attempts.values().removeIf(attempt -> attempt.again <= now);
+    }
+
+    List<Action> endStep() {
+        List<Action> due = List.copyOf(actions);
+        actions.clear();
+        return due;
+    }
+
+    void add(Action action) {
+        actions.add(action);
+    }
+
+    /** Whether {@code time} has come. If not, there will be a step then. */
+    boolean hasCome(long time, long now) {
+        if (time > now) {
+            wakeAt = Math.min(wakeAt, time);
+        }
+        return time <= now;
+    }
+
+    long wakeAt() {
+        return wakeAt;
+    }
+
+    /** Whether a write other than a heartbeat may be sent. {@code about} is the record in the view, or null if it has none. */
+    boolean mayWrite(String name, @Nullable Reading about, long now) {
+        return inFlight.size() < StoreRules.MOST_WRITES && hasCome(pausedUntil, now) && mayRepeat(name, about, now);
+    }
+
+    /** Like {@link #mayWrite}, for a write that is too urgent to wait for others. */
+    @SuppressWarnings("ReferenceEquality") // a view keeps the object of an unchanged version
+    boolean mayRepeat(String name, @Nullable Reading about, long now) {
+        Attempt last = attempts.get(name);
+        return !inFlight.contains(name) && (last == null || last.about != about || hasCome(last.again, now));
+    }
+
+    void write(Action.Write write, @Nullable Reading about) {
+        inFlight.add(write.name());
+        attempts.put(write.name(), new Attempt(about, Long.MAX_VALUE));
+        actions.add(write);
+    }
+
+    void answered(String name, long now) {
+        inFlight.remove(name);
+        attempts.computeIfPresent(name, (any, last) -> new Attempt(last.about, now + rules.patience()));
+    }
+
+    /** Holds back all writes but heartbeats. */
+    void pause(long until) {
+        pausedUntil = Math.max(pausedUntil, until);
+    }
+
+    boolean isWriting(String name) {
+        return inFlight.contains(name);
+    }
+
+    boolean isWriting() {
+        return !inFlight.isEmpty();
+    }
+}

@@ -1,0 +1,409 @@
+package dev.highlander.store.internal.protocol;
+
+import dev.highlander.lock.Loss;
+import dev.highlander.spi.Moment;
+import dev.highlander.store.spi.Item;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which keys one node holds, in a store that can compare and set a record. Events and the time go in, actions come out. Call
+ * {@link #step} after events, and at {@link #wakeAt}. The rules are in {@code proof/spec/record.md}.
+ *
+ * <p>This class has the rules for lives and views, {@link Keys} has those for keys, and {@link Deaths} those for certificates. It is
+ * not final, so that tests can drop each rule.
+ */
+public class StoreProtocol {
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final long DAY_MICROS = 86_400_000_000L;
+
+    private final StoreRules rules;
+    private final Identity identity;
+    private final Supplier<String> ids;
+    private final View view;
+    private final WriteFactory writes;
+    private final StepActions actions;
+    private final Deaths deaths;
+    private final Keys keys;
+    private final Mail mail = new Mail();
+
+    private long viewNumber;
+    private long followAt;
+    private long followedAt;
+    private boolean isListing;
+    private boolean hasListed;
+
+    private @Nullable Life life;
+    /** Runs that have ended, and are not yet marked as over. */
+    private final List<Life> ended = new ArrayList<>();
+
+    private long createAt;
+    private boolean mayTake = true;
+    private boolean isReady;
+    private boolean isClosing;
+    private boolean failedWhileClosing;
+
+    /** {@code ids} makes a random id for each life. */
+    public StoreProtocol(StoreRules rules, Identity identity, Supplier<String> ids) {
+        this(rules, identity, ids, Keys::new, Deaths::new);
+    }
+
+    StoreProtocol(
+            StoreRules rules,
+            Identity identity,
+            Supplier<String> ids,
+            KeyRules keyRules,
+            Function<StepActions, Deaths> deathRules) {
+        this.rules = rules;
+        this.identity = identity;
+        this.ids = ids;
+        this.view = new View(rules);
+        this.writes = new WriteFactory(rules, identity);
+        this.actions = new StepActions(rules);
+        this.deaths = deathRules.apply(actions);
+        this.keys = keyRules.of(rules, identity, view, writes, actions, deaths);
+    }
+
+    interface KeyRules {
+        Keys of(
+                StoreRules rules,
+                Identity identity,
+                View view,
+                WriteFactory writes,
+                StepActions actions,
+                Deaths deaths);
+    }
+
+    // Events of this node.
+
+    /** {@code name} is the name of the key's record. */
+    public void claim(long claim, String name, String key, boolean isShared, boolean diesWithProcess) {
+        deaths.claim(claim, diesWithProcess);
+        keys.claim(claim, name, key, isShared);
+    }
+
+    public void withdraw(long claim) {
+        keys.withdraw(claim);
+    }
+
+    /** The child of this hold is down. {@code neverRan} is true only if it was never started. */
+    public void release(long hold, boolean neverRan, long now) {
+        keys.released(hold, neverRan, now);
+        failedWhileClosing = false;
+    }
+
+    /** Names the processes that would run a child of this node now. Empty if other nodes can't watch them. */
+    public void announce(String announcement) {
+        deaths.announce(announcement);
+    }
+
+    /** All processes of a watched announcement are certainly dead. */
+    public void certified(String announcement) {
+        deaths.certified(announcement);
+    }
+
+    public void say(String text) {
+        mail.say(text);
+    }
+
+    /** A node that does not know the notes yet takes no key. It keeps those that it holds. */
+    public void allowTakes(boolean allowed) {
+        mayTake = allowed;
+    }
+
+    /** Withdraws all claims. The life ends when its last hold is released. */
+    public void close() {
+        isClosing = true;
+        keys.withdrawAll();
+    }
+
+    // Events of the store.
+
+    public void listed(long number, List<Item> items, long now) {
+        if (number == viewNumber) {
+            view.all(items, now);
+            hear(items);
+            isListing = false;
+            hasListed = true;
+        }
+    }
+
+    public void changed(long number, List<Item> items, List<String> deleted, long now) {
+        if (number == viewNumber && !isListing) {
+            view.changed(items, deleted, now);
+            hear(items);
+        }
+    }
+
+    /** Texts that were there before this node's first list are not meant for it. */
+    private void hear(List<Item> items) {
+        for (Item item : items) {
+            if (item.content()
+                    .fact(Reading.NAMESPACE)
+                    .equals(identity.namespace().name())) {
+                List<String> texts = mail.hear(item.name(), item.content().fact(Reading.SAID));
+                texts.stream().filter(any -> hasListed).forEach(text -> actions.add(new Action.Told(text)));
+            }
+        }
+        mail.forgetLives(name -> view.get(name) == null);
+    }
+
+    /** The store no longer reports changes. A view that has worked is followed again at once. */
+    public void viewEnded(long number, long now) {
+        if (number == viewNumber) {
+            followAt = isListing
+                    ? now + rules.patience()
+                    : Math.min(followAt, Math.max(now, followedAt + rules.patience()));
+            failedWhileClosing |= isClosing && isListing;
+            isListing = false;
+        }
+    }
+
+    /** Answers a write. {@code result} is empty for a conflict, and for a deletion. */
+    public void replied(Action.Write write, Optional<Item> result, long now) {
+        actions.answered(write.name(), now);
+        Life present = life;
+        if (present != null && present.name.equals(write.name())) {
+            if (result.isPresent()) {
+                present.latest = result.get();
+                present.showsBy = Math.min(present.showsBy, now + rules.patience());
+                mail.written();
+            } else {
+                notWritten(present, now);
+            }
+        } else {
+            endedReplied(write, result);
+        }
+    }
+
+    private void endedReplied(Action.Write write, Optional<Item> result) {
+        for (Life old : List.copyOf(ended)) {
+            if (!old.name.equals(write.name())) {
+                continue;
+            }
+            if (write instanceof Action.Delete
+                    || result.filter(item -> rules.read(item, 0).isOver()).isPresent()) {
+                ended.remove(old);
+            } else {
+                old.latest = result.orElse(old.latest);
+                failedWhileClosing |= isClosing && result.isEmpty();
+            }
+        }
+    }
+
+    /** Answers a write whose outcome is unknown. {@code pause} is the time for which the store wants no more requests. */
+    public void failed(Action.Write write, long pause, long now) {
+        actions.answered(write.name(), now);
+        actions.pause(now + Math.max(rules.patience(), pause));
+        failedWhileClosing |= isClosing;
+        Life present = life;
+        if (present != null && present.name.equals(write.name())) {
+            notWritten(present, now);
+        }
+    }
+
+    /** A creation without a reply is never repeated under the same id, because its birth would be unknown. */
+    private void notWritten(Life present, long now) {
+        if (present.latest == null) {
+            life = null;
+            createAt = now + rules.patience();
+        } else {
+            present.beatAt = Math.min(present.beatAt, now + rules.patience());
+            present.textsAt = present.beatAt;
+            followAt = Math.min(followAt, Math.max(now, followedAt + rules.patience()));
+        }
+    }
+
+    // Decisions.
+
+    public List<Action> step(Moment now) {
+        actions.beginStep(now.at());
+        Life present = life;
+        if (present != null && present.latest != null) {
+            check(present, now);
+        }
+        present = life;
+        isReady = present != null && isFresh(present, now);
+        if (present == null) {
+            begin(now);
+        } else if (present.latest != null) {
+            act(present, present.latest, now);
+        }
+        markEnded(now);
+        follow(now.at());
+        return actions.endStep();
+    }
+
+    private void follow(long now) {
+        Life present = life;
+        long due = present == null ? followAt : Math.min(followAt, present.showsBy); // a watch can fall silent
+        if (!isListing && !isFinished() && actions.hasCome(due, now)) {
+            isListing = true;
+            followAt = NEVER;
+            followedAt = now;
+            if (present != null) {
+                present.showsBy = NEVER;
+            }
+            actions.add(new Action.Follow(++viewNumber));
+        }
+    }
+
+    private void begin(Moment now) {
+        if (hasListed && !isListing && followAt == NEVER && !isClosing && actions.hasCome(createAt, now.at())) {
+            Life next = new Life(ids.get(), now);
+            next.beatAt = now.at() + rules.lease().heartbeat();
+            life = next;
+            actions.write(writes.newLife(next, now), null);
+        }
+    }
+
+    /** Ends the life, or extends its holds by the latest heartbeat in the view. */
+    private void check(Life present, Moment now) {
+        Reading reading = view.get(present.name);
+        if (hasExpired(present, now)) {
+            end(present, Loss.EXPIRED, now);
+        } else if (reading != null && isAlive(present, reading)) {
+            confirm(present, reading, now);
+            keys.check(present, now);
+        } else if (reading != null || present.confirmed != null) {
+            end(present, Loss.REVOKED, now);
+        }
+    }
+
+    boolean hasExpired(Life present, Moment now) {
+        Moment from = present.confirmed == null ? present.began : present.confirmed;
+        return actions.hasCome(from.deadBy(rules.lease().nanos(), now.leap()), now.at());
+    }
+
+    boolean isAlive(Life present, Reading reading) {
+        return present.isRecordOf(reading);
+    }
+
+    private void confirm(Life present, Reading reading, Moment now) {
+        long written = reading.content().written();
+        Item latest = present.latest;
+        Moment sent = writes.sent(reading);
+        if (latest != null
+                && (written >= latest.content().written() || (sent == null && reading.seenAt() >= followedAt))) {
+            present.latest = reading.item();
+            present.showsBy = NEVER;
+        }
+        if (sent != null && written > present.confirmedWrite) {
+            present.confirmedWrite = written;
+            present.confirmed = rules.trustFrom(sent, now);
+            actions.add(new Action.Confirmed(sent));
+        }
+    }
+
+    /** Whether a child that starts now would not have to be stopped at once. */
+    private boolean isFresh(Life present, Moment now) {
+        long enough = rules.lease().nanos()
+                - rules.lease().stopBudget()
+                - rules.lease().margin();
+        return present.confirmed != null && !actions.hasCome(present.confirmed.deadBy(enough, now.leap()), now.at());
+    }
+
+    private void end(Life present, Loss why, Moment now) {
+        keys.loseAll(why);
+        mail.clear();
+        ended.add(present);
+        life = null;
+        followAt = isClosing ? followAt : Math.min(followAt, now.at());
+    }
+
+    private void act(Life present, Item latest, Moment now) {
+        boolean isBeatDue = actions.hasCome(mail.isPending() ? present.textsAt : present.beatAt, now.at());
+        if (isBeatDue && !actions.isWriting(present.name)) {
+            present.beatAt = now.at() + rules.lease().heartbeat();
+            String said = mail.post(now.at(), now.at() - rules.lease().heartbeat() / 2);
+            actions.write(writes.heartbeat(present, latest, said, now), null);
+        }
+        boolean leaves = isClosing && !keys.holdsAny();
+        // A text may name the next holder, so it has to arrive before the key is free. One "over" frees many keys.
+        if (!mail.isPending() && !(leaves && view.keysOf(present.name).size() > StoreRules.MOST_WRITES)) {
+            keys.release(present, now);
+        }
+        if (isReady && !isClosing && !identity.isVisitor()) {
+            tendOthers(present, now);
+            if (mayTake) {
+                keys.pursue(present, now);
+            }
+        }
+        keys.tidy(present);
+        if (leaves && !actions.isWriting()) {
+            end(present, Loss.DISCONNECTED, now);
+        }
+    }
+
+    /** Marks lives that stand still as over, and deletes those that nobody needs. No deletion can make a second copy. */
+    private void tendOthers(Life present, Moment now) {
+        for (Reading other : view.lives()) {
+            if (other.name().equals(present.name)) {
+                continue;
+            }
+            // An edit may have shortened the lease.
+            long still =
+                    rules.stillAfter(other.isSealed() ? other.lease() : Math.max(other.lease(), view.longestLease()));
+            long age = now.wallMicros() - other.content().written(); // a node may not live long enough to count
+            boolean isOld = other.content().written() > 0 && age > (other.isOver() ? still / 1000 : DAY_MICROS);
+            boolean standsStill = actions.hasCome(other.seenAt() + still, now.at());
+            boolean isSpent = (other.isOver() ? isOld || standsStill : isOld && other.seenAt() <= present.began.at())
+                    && view.keysOf(other.name()).isEmpty();
+            if ((isSpent || (standsStill && !other.isOver())) && actions.mayWrite(other.name(), other, now.at())) {
+                actions.write(isSpent ? new Action.Delete(other.item()) : writes.over(other.item(), now), other);
+                if (keys.wantsAnyOf(other.name())) {
+                    actions.add(new Action.Settled());
+                }
+            }
+        }
+    }
+
+    /** Marks each own life that has ended as over, once its children are down. */
+    private void markEnded(Moment now) {
+        for (Life old : List.copyOf(ended)) {
+            Reading reading = view.get(old.name);
+            Item latest = old.latest;
+            if (latest == null
+                    || (!old.isRecordOf(reading) && (reading != null || old.confirmed != null || !isClosing))) {
+                ended.remove(old);
+            } else if (isDown(old) && actions.mayRepeat(old.name, reading, now.at())) {
+                Item item = reading != null
+                                && reading.content().written()
+                                        >= latest.content().written()
+                        ? reading.item()
+                        : latest;
+                actions.write(identity.isVisitor() ? new Action.Delete(item) : writes.over(item, now), reading);
+            }
+        }
+    }
+
+    boolean isDown(Life old) {
+        return old.holds == 0;
+    }
+
+    public long wakeAt() {
+        return actions.wakeAt();
+    }
+
+    public boolean isOwnLife(String name) {
+        return life != null && life.name.equals(name);
+    }
+
+    /** Whether a recent view has confirmed this node's life. */
+    public boolean isReady() {
+        return isReady;
+    }
+
+    public boolean isClosing() {
+        return isClosing;
+    }
+
+    /** Whether the node has closed, and has nothing more to write. */
+    public boolean isFinished() {
+        return isClosing && !keys.holdsAny() && (failedWhileClosing || (life == null && ended.isEmpty()));
+    }
+}
