@@ -64,7 +64,7 @@ final class ExploreImage extends Image {
                     "ExploreNode.leap",
                     "ExploreNode.flight",
                     "ExploreNode.clock",
-                    "ExploreNode.nextRun",
+                    "ExploreNode.nextLife",
                     "ExploreNode.hungUp",
                     "ExploreNode.request",
                     "ExploreNode.started",
