@@ -17,10 +17,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -31,6 +32,7 @@ class ClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Test
+    @Tag("thorough")
     void one_of_two_instances_runs_it_and_the_other_takes_over_when_that_one_is_closed() throws Exception {
         List<String> ports = List.of(String.valueOf(Ports.take()), String.valueOf(Ports.take()));
         String peers = "localhost:" + String.join(",localhost:", ports);
@@ -70,10 +72,12 @@ class ClusterTest {
 
     /** Whether only {@code holder} runs the relay, and {@code standby} says so. */
     private static boolean runsBeside(ConfigurableApplicationContext holder, ConfigurableApplicationContext standby) {
-        String expected = holder.getEnvironment().getProperty("highlander.node") + " holds the key.";
+        SingletonReport.HolderReport named =
+                endpoint(standby).singleton("relay").get(0).holder();
         return relay(holder).term().isPresent()
                 && relay(standby).term().isEmpty()
-                && endpoint(standby).singleton("relay").get(0).why().equals(expected);
+                && named != null
+                && named.node().equals(holder.getEnvironment().getProperty("highlander.node"));
     }
 
     private static void awaitBoth(ConfigurableApplicationContext... contexts) {
@@ -102,7 +106,6 @@ class ClusterTest {
         return application.run(StringUtils.concatenateStringArrays(locks, new String[] {
             "--spring.main.banner-mode=off",
             "--spring.application.name=orders",
-            "--spring.datasource.url=jdbc:h2:mem:cluster",
             "--highlander.node=" + name,
             "--highlander.cluster.bind=localhost:" + port,
             "--highlander.cluster.secret=a secret of more than sixteen characters"
@@ -110,7 +113,7 @@ class ClusterTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @ImportAutoConfiguration(HighlanderAutoConfiguration.class)
     static class Application {
         @Bean
         Relay relay() {

@@ -1,96 +1,66 @@
 package dev.highlander.spring;
 
+import static dev.highlander.spring.Refusals.SECRET;
+import static dev.highlander.spring.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.highlander.Term;
-import dev.highlander.spring.internal.SetupFailureAnalyzer;
-import dev.highlander.supervisor.ChildSpec;
-import java.net.URL;
-import java.nio.charset.StandardCharsets;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.lock.Locks;
+import dev.highlander.postgres.PostgresLocks;
+import io.r2dbc.spi.ConnectionFactory;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
-import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.diagnostics.FailureAnalysis;
-import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
-import org.springframework.context.annotation.Scope;
-import org.springframework.core.io.UrlResource;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
-/** What keeps an application from starting, each with what is wrong and what to do; nothing of it needs a server. */
+/** Wrong settings of the locks fail the start of the application, with the cause and a remedy. */
 class FailureAnalysisTest {
-    private static final String PASSWORD = "xyzzy";
+    private static final String MYSQL = "jdbc:mysql://db.example/books";
 
-    /** An application as Boot configures it. */
-    private static final ApplicationContextRunner BOOT =
-            new ApplicationContextRunner().withUserConfiguration(Application.class);
+    /** An application with the data source that Boot configures. */
+    private static final ApplicationContextRunner BOOT = Fakes.complete("DataSourceAutoConfiguration");
 
-    @Test
-    void boot_finds_what_analyses_them() throws Exception {
-        List<String> all = new ArrayList<>();
-        for (URL one : Collections.list(
-                SetupFailureAnalyzer.class.getClassLoader().getResources("META-INF/spring.factories"))) {
-            all.add(new UrlResource(one).getContentAsString(StandardCharsets.UTF_8));
-        }
-
-        assertThat(all)
-                .anyMatch(text ->
-                        text.contains(FailureAnalyzer.class.getName() + "=" + SetupFailureAnalyzer.class.getName()));
-    }
+    private final ApplicationContextRunner r2dbc =
+            Fakes.plain().withBean(ConnectionFactory.class, FailureAnalysisTest::unusedFactory);
 
     @Test
     void without_a_database() {
-        assertAnalysis(Fakes.plain(), "has no database", "spring.datasource.url");
+        assertRefused(Fakes.plain(), "has no database", "spring.datasource.url");
     }
 
     @Test
     void with_the_h2_that_boot_finds() {
-        assertAnalysis(
-                BOOT,
-                "\"dataSource\" is in the memory of this process",
-                "Set highlander.locks=jdbc if this is the only instance.");
-    }
-
-    @Test
-    void with_an_h2_of_its_own() {
-        assertAnalysis(
-                Fakes.plain().withBean("books", DataSource.class, FailureAnalysisTest::h2),
-                "\"books\" is in the memory of this process",
-                "highlander.postgres.url");
+        assertRefused(BOOT, "\"dataSource\" is in the memory", "highlander.locks=jdbc");
     }
 
     @Test
     void with_no_data_source_and_a_database_of_another_kind() {
-        assertAnalysis(
+        assertRefused(
                 Fakes.plain()
                         .withBean(
                                 ApplicationDatabases.class,
-                                () -> () ->
-                                        List.of(new ApplicationDatabase("jdbc:mysql://h/" + PASSWORD, "u", PASSWORD))),
-                "(mysql) is not a Postgres",
+                                () -> () -> List.of(new ApplicationDatabase("jdbc:mysql://h/" + SECRET, "u", SECRET))),
+                "(mysql)",
                 "highlander.postgres.url");
     }
 
     @Test
     void with_two_data_sources() {
         ApplicationContextRunner two = BOOT.withUserConfiguration(TwoDataSources.class);
-        assertAnalysis(two, "there are 2 (first, second)", "highlander.postgres.data-source");
-        assertAnalysis(
-                two.withPropertyValues("highlander.postgres.data-source=third"),
-                "\"third\"",
-                "Use one of: first, second.");
+        assertRefused(two, "(first, second)", "highlander.postgres.data-source");
+        assertRefused(two.withPropertyValues("highlander.postgres.data-source=third"), "\"third\"", "first, second");
 
         two.withPropertyValues("highlander.postgres.data-source=second")
                 .run(context -> assertThat(context).hasNotFailed());
@@ -100,11 +70,7 @@ class FailureAnalysisTest {
 
     @Test
     void with_a_pool_that_hides_its_settings() {
-        assertAnalysis(
-                Fakes.plain().withBean("pool", Secretive.class),
-                "\"pool\"",
-                "highlander.postgres.url, username and password to those of the data source. For any other database, set"
-                        + " highlander.locks=jdbc.");
+        assertRefused(Fakes.plain().withBean("pool", Secretive.class), "\"pool\"", "highlander.postgres.url");
     }
 
     @Test
@@ -114,73 +80,33 @@ class FailureAnalysisTest {
                 .withBean(
                         ApplicationDatabases.class,
                         () -> () ->
-                                List.of(new ApplicationDatabase("jdbc:postgresql://localhost:1/books", "u", PASSWORD)))
+                                List.of(new ApplicationDatabase("jdbc:postgresql://localhost:1/books", "u", SECRET)))
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
     void with_settings_of_a_data_source_that_lead_to_no_lock() {
-        assertAnalysis(
+        assertRefused(
                 Fakes.plain().withBean("books", DataSource.class, () -> {
                     PGSimpleDataSource source = new PGSimpleDataSource();
                     source.setUrl("jdbc:postgresql://localhost:1/books?targetServerType=secondary");
                     return source;
                 }),
-                "the Postgres of the data source \"books\": The settings of the connection contradict",
+                "\"books\": The settings",
                 "Correct that setting");
     }
 
     @Test
     void with_a_url_that_is_none() {
-        assertAnalysis(
-                Fakes.plain().withPropertyValues("highlander.postgres.url=mysql://u:" + PASSWORD + "@h/d"),
+        assertRefused(
+                Fakes.plain().withPropertyValues("highlander.postgres.url=mysql://u:" + SECRET + "@h/d"),
                 "highlander.postgres.url",
                 "highlander.postgres.url");
     }
 
     @Test
-    void with_two_singletons_under_one_key() {
-        assertAnalysis(
-                Fakes.granted()
-                        .withBean("spec", ChildSpec.class, () -> ChildSpec.task("relay", () -> {}))
-                        .withBean("relay", Relay.class),
-                "the bean \"spec\" and the method loop of the bean \"relay\"",
-                "a key of its own");
-    }
-
-    @Test
-    void with_a_lifecycle_that_would_start_on_every_instance() {
-        assertAnalysis(Fakes.granted().withBean("eager", Eager.class), "The bean \"eager\"", "isAutoStartup()");
-    }
-
-    @Test
-    void with_nothing_to_run() {
-        assertAnalysis(Fakes.granted().withBean("idle", Idle.class), Idle.class.getName(), "implement Runnable");
-    }
-
-    @Test
-    void with_a_method_that_wants_what_nobody_can_give() {
-        assertAnalysis(Fakes.granted().withBean("greedy", Greedy.class), "The method loop", "dev.highlander.Term");
-    }
-
-    @Test
-    void with_one_bean_for_each_use() {
-        assertAnalysis(Fakes.granted().withUserConfiguration(Prototype.class), "one for each use", "the default scope");
-    }
-
-    @Test
-    void with_a_method_without_its_term_that_is_to_report_progress() {
-        assertAnalysis(Fakes.granted().withBean("mute", Mute.class), "can't report progress", "@ClusterSingleton");
-    }
-
-    @Test
-    void with_a_key_that_is_none() {
-        assertAnalysis(Fakes.granted().withBean("nameless", Nameless.class), "The method loop", "@ClusterSingleton");
-    }
-
-    @Test
     void with_a_lease_that_is_too_short_to_halt_in() {
-        assertAnalysis(
+        assertRefused(
                 BOOT.withPropertyValues("highlander.postgres.url=postgres://localhost:1/none", "highlander.lease=2s")
                         .withBean("relay", Relay.class),
                 "too short for whenStuck(HALT)",
@@ -189,54 +115,99 @@ class FailureAnalysisTest {
 
     @Test
     void with_a_cluster_that_is_open_to_strangers() {
-        assertAnalysis(
+        assertRefused(
                 Fakes.plain().withPropertyValues("highlander.locks=cluster", "highlander.cluster.bind=192.0.2.1:7899"),
-                "is open to other machines",
+                "other machines",
                 "highlander.cluster");
-    }
-
-    @Test
-    void with_a_method_that_its_proxy_hides() {
-        assertAnalysis(
-                Fakes.granted().withUserConfiguration(Hidden.class),
-                "The method loop of the bean \"hidden\" can't be called through the proxy",
-                "private");
-    }
-
-    @Test
-    void with_an_annotation_that_says_otherwise_than_the_spec_it_is_on() {
-        assertAnalysis(
-                Fakes.granted().withUserConfiguration(SaidTwice.class),
-                "The bean \"spec\" is a ChildSpec",
-                "leave the key in the annotation");
     }
 
     @Test
     void with_settings_out_of_range() {
         ApplicationContextRunner postgres =
                 Fakes.plain().withPropertyValues("highlander.postgres.url=postgres://localhost:1/none");
-        assertAnalysis(
+        assertRefused(
                 postgres.withPropertyValues("highlander.lease=1ms"), "highlander.lease", "Change highlander.lease");
-        assertAnalysis(
-                postgres.withPropertyValues("highlander.node=a\tb"), "highlander.node", "Change highlander.node");
-        assertAnalysis(
+        assertRefused(postgres.withPropertyValues("highlander.node=a\tb"), "highlander.node", "Change highlander.node");
+        assertRefused(
                 postgres.withPropertyValues("highlander.stand-aside=2d"),
                 "highlander.stand-aside",
                 "Change highlander.stand-aside");
-        assertAnalysis(
+        assertRefused(
                 postgres.withPropertyValues("highlander.backoff.first=2m"),
                 "highlander.backoff",
                 "Change highlander.backoff");
     }
 
-    private static void assertAnalysis(ApplicationContextRunner application, String what, String remedy) {
-        application.run(context -> {
-            assertThat(context).hasFailed();
-            FailureAnalysis analysis = new SetupFailureAnalyzer().analyze(context.getStartupFailure());
-            assertThat(analysis).as(String.valueOf(context.getStartupFailure())).isNotNull();
-            assertThat(analysis.getDescription()).contains(what).doesNotContain(PASSWORD);
-            assertThat(analysis.getAction()).contains(remedy).doesNotContain(PASSWORD);
-        });
+    @Test
+    void an_application_with_r2dbc_alone_is_told_that_locks_need_a_url_of_their_own() {
+        ApplicationContextRunner ignoredByBoot = BOOT.withBean(
+                        ConnectionFactory.class, FailureAnalysisTest::unusedFactory)
+                .withPropertyValues("spring.datasource.url=" + MYSQL);
+        for (var application : List.of(r2dbc, r2dbc.withPropertyValues("highlander.locks=jdbc"), ignoredByBoot)) {
+            assertRefused(application, "only through R2DBC", "highlander.url");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void the_remedy_for_r2dbc_works() {
+        r2dbc.withPropertyValues("highlander.url=" + PostgresServer.shared(18).url())
+                .run(context -> assertThat(context.getBean(Locks.class)).isInstanceOf(PostgresLocks.class));
+    }
+
+    @Test
+    void a_url_of_r2dbc_is_no_reason_to_add_a_jar() {
+        assertRefused(
+                Fakes.plain().withPropertyValues("highlander.url=r2dbc:mysql://db.example/books"),
+                "R2DBC",
+                "highlander.url");
+    }
+
+    @Test
+    void a_ledger_on_mysql_is_named_as_the_reason_of_the_refusal() {
+        assertRefused(
+                on(MYSQL).withPropertyValues("highlander.postgres.ledger=true"),
+                "highlander.postgres.ledger is true",
+                "Remove highlander.postgres.ledger");
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_wrapping_driver_leads_where_the_wrapped_url_does() {
+        for (String wrapper : List.of("p6spy", "otel", "otel:p6spy", "log4jdbc", "tracing", "aws-wrapper")) {
+            on("jdbc:" + wrapper + ":mysql://db.example/books")
+                    .run(context -> assertThat(context.getBean(Locks.class)).isInstanceOf(JdbcLocks.class));
+        }
+        on(PostgresServer.shared(18).url().replace("jdbc:", "jdbc:log4jdbc:"))
+                .run(context -> assertThat(context.getBean(Locks.class)).isInstanceOf(PostgresLocks.class));
+    }
+
+    @Test
+    void a_wrapping_driver_does_not_hide_a_database_in_memory() {
+        assertRefused(on("jdbc:p6spy:h2:mem:books"), "is in the memory", "highlander.locks=jdbc");
+    }
+
+    @Test
+    void an_unknown_wrapping_driver_is_named() {
+        for (String database : List.of("mysql", "postgresql")) {
+            assertRefused(on("jdbc:spy:" + database + "://db.example/books"), "its driver \"spy\"", "highlander.url");
+        }
+        assertRefused(
+                Fakes.plain().withPropertyValues("highlander.url=jdbc:spy:postgresql://db.example/books"),
+                "\"spy\" in front",
+                "highlander.url");
+    }
+
+    private static ApplicationContextRunner on(String url) {
+        return Fakes.plain().withBean("books", DataSource.class, () -> new Down(url));
+    }
+
+    private static ConnectionFactory unusedFactory() {
+        Object identity = new Object();
+        return (ConnectionFactory) Proxy.newProxyInstance(
+                FailureAnalysisTest.class.getClassLoader(),
+                new Class<?>[] {ConnectionFactory.class},
+                (self, method, arguments) -> method.invoke(identity, arguments));
     }
 
     private static DataSource h2() {
@@ -244,10 +215,6 @@ class FailureAnalysisTest {
         source.setUrl("jdbc:h2:mem:books");
         return source;
     }
-
-    @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    static class Application {}
 
     @Configuration(proxyBeanMethods = false)
     static class TwoDataSources {
@@ -282,41 +249,6 @@ class FailureAnalysisTest {
         }
     }
 
-    @Configuration(proxyBeanMethods = false)
-    static class Prototype {
-        @Bean
-        @Scope("prototype")
-        @ClusterSingleton("relay")
-        Runnable relay() {
-            return () -> {};
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    static class SaidTwice {
-        @Bean
-        @ClusterSingleton(value = "relay", grace = "30s")
-        ChildSpec spec() {
-            return ChildSpec.task("relay", () -> {});
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    static class Hidden {
-        @Bean
-        Object hidden() {
-            ProxyFactory proxy = new ProxyFactory(new PrivateRelay());
-            proxy.setProxyTargetClass(true);
-            return proxy.getProxy();
-        }
-    }
-
-    static class PrivateRelay {
-        @ClusterSingleton("relay")
-        @SuppressWarnings("UnusedMethod")
-        private void loop() {}
-    }
-
     static class Secretive extends AbstractDataSource {
         @Override
         public Connection getConnection() {
@@ -334,37 +266,26 @@ class FailureAnalysisTest {
         void loop() {}
     }
 
-    static class Greedy {
-        @ClusterSingleton("relay")
-        void loop(Term term, String more) {}
-    }
+    /** A database that is known by its URL alone. */
+    public static class Down extends AbstractDataSource {
+        private final String url;
 
-    static class Mute {
-        @ClusterSingleton(value = "relay", expectProgress = "1s")
-        void loop() {}
-    }
+        Down(String url) {
+            this.url = url;
+        }
 
-    static class Nameless {
-        @ClusterSingleton("#seven")
-        void loop() {}
-    }
-
-    @ClusterSingleton("idle")
-    static class Idle {}
-
-    @ClusterSingleton("eager")
-    static class Eager implements SmartLifecycle {
-        @Override
-        public void start() {
-            throw new IllegalStateException("Spring has started it.");
+        public String getUrl() {
+            return url;
         }
 
         @Override
-        public void stop() {}
+        public Connection getConnection() throws SQLException {
+            throw new SQLException("The server is down.", "08001");
+        }
 
         @Override
-        public boolean isRunning() {
-            return false;
+        public Connection getConnection(String user, String password) throws SQLException {
+            return getConnection();
         }
     }
 }

@@ -3,7 +3,9 @@ package dev.highlander.spring;
 import dev.highlander.lock.Lease;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.time.Duration;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -12,6 +14,11 @@ import org.springframework.util.ClassUtils;
 
 /** Applications on fake locks that go by the real clock. */
 public final class Fakes {
+    static {
+        // Fake locks answer at once, and the default delay of 100 ms would add up over all tests.
+        Awaitility.setDefaultPollDelay(Duration.ofMillis(10));
+    }
+
     private Fakes() {}
 
     /** Whose keys are granted at once. */
@@ -19,8 +26,9 @@ public final class Fakes {
         return on(FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic());
     }
 
+    /** A stuck singleton is only reported, because a pause of the machine would otherwise halt the JVM of the tests. */
     public static ApplicationContextRunner on(FakeLocks locks) {
-        return plain().withBean(FakeLocks.class, () -> locks);
+        return plain().withBean(FakeLocks.class, () -> locks).withPropertyValues("highlander.when-stuck=report");
     }
 
     /** With all auto-configurations of Highlander on this line of Boot, and those of Boot that have these simple names. */

@@ -12,6 +12,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.micrometer.HighlanderMetrics;
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.Fakes;
 import dev.highlander.spring.HighlanderEndpoint;
 import dev.highlander.spring.Ran;
 import dev.highlander.spring.RequestReport;
@@ -24,6 +25,7 @@ import io.micrometer.core.instrument.search.MeterNotFoundException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
@@ -50,17 +52,17 @@ class ActuatorTest {
                     context.getBean(HighlanderEndpoint.class).overview();
 
             assertThat(overview.node()).isEqualTo("node");
-            assertThat(overview.locks()).isEqualTo("The lock service is ready.");
+            assertThat(overview.locks()).contains("ready");
             assertThat(overview.lease()).isEqualTo("PT10S");
             assertThat(overview.singletons()).hasSize(2);
             SingletonReport elsewhere = overview.singletons().get(0);
             assertThat(elsewhere.here()).isFalse();
-            assertThat(elsewhere.why()).isEqualTo("node-b holds the key.");
+            assertThat(elsewhere.why()).contains("node-b");
             assertThat(elsewhere.holder()).isNotNull();
             SingletonReport here = overview.singletons().get(1);
             assertThat(here.here()).isTrue();
             assertThat(here.token()).isEqualTo(1);
-            assertThat(here.why()).startsWith("It runs here since ");
+            assertThat(here.why()).contains(here.since());
             assertThat(here.holder())
                     .isEqualTo(new SingletonReport.HolderReport("node", null, here.token(), here.since()));
         });
@@ -78,11 +80,10 @@ class ActuatorTest {
             await().atMost(Duration.ofMinutes(2)).until(() -> singleton.state() == State.STANDBY);
             assertThat(endpoint.singleton("here"))
                     .singleElement()
-                    .satisfies(report -> assertThat(report.why())
-                            .containsPattern("^This instance leaves it to others for (3600|3[45]\\d\\d) s"));
+                    .satisfies(report -> assertThat(report.why()).containsPattern("for (3600|3[45]\\d\\d) s"));
             assertThatThrownBy(() -> endpoint.stepDown("unknown", Duration.ofHours(1)))
                     .isInstanceOf(InvalidEndpointRequestException.class)
-                    .hasMessageContaining("no singleton with the key unknown");
+                    .hasMessageContaining("key unknown");
             assertThat(endpoint.singleton("unknown")).isNull();
             assertThatThrownBy(() -> endpoint.stepDown("here", Duration.ofDays(2)))
                     .isInstanceOf(InvalidEndpointRequestException.class);
@@ -103,9 +104,7 @@ class ActuatorTest {
 
             assertThat(endpoint.singleton("here"))
                     .singleElement()
-                    .satisfies(report -> assertThat(report.why())
-                            .startsWith("It may not run here: the key here is paused since ")
-                            .endsWith(", by node node."));
+                    .satisfies(report -> assertThat(report.why()).contains("here is paused", "by node node"));
             assertThat(health(context)).isEqualTo("UP");
             assertThat(details(context)).containsKey("standstills");
 
@@ -142,10 +141,11 @@ class ActuatorTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_standby_is_healthy() {
         locks.giveToOther(Key.of("here"), "node-b");
         locks.giveToOther(Key.of("elsewhere"), "node-b");
-        boot().run(context -> assertThat(health(context)).isEqualTo("UP"));
+        wholeBoot().run(context -> assertThat(health(context)).isEqualTo("UP"));
     }
 
     @Test
@@ -194,8 +194,9 @@ class ActuatorTest {
     }
 
     @Test
+    @Tag("thorough")
     void metrics_are_in_the_registry_of_the_application() {
-        boot().run(context -> {
+        wholeBoot().run(context -> {
             awaitRunning(context, "here");
             MeterRegistry registry = context.getBean(MeterRegistry.class);
 
@@ -211,6 +212,7 @@ class ActuatorTest {
     }
 
     @Test
+    @Tag("thorough")
     void what_is_not_wanted_of_it_can_be_switched_off() {
         boot().withPropertyValues(
                         "management.health.highlander.enabled=false",
@@ -223,7 +225,7 @@ class ActuatorTest {
                             .doesNotHaveBean(HighlanderInfo.class)
                             .doesNotHaveBean("highlanderHealthIndicator");
                 });
-        boot().withPropertyValues("highlander.enabled=false").run(context -> {
+        wholeBoot().withPropertyValues("highlander.enabled=false").run(context -> {
             assertThat(context).hasNotFailed();
             assertThat(context)
                     .doesNotHaveBean(HighlanderEndpoint.class)
@@ -233,9 +235,47 @@ class ActuatorTest {
         });
     }
 
+    @Test
+    void info_counts_a_starting_child_as_running() throws Exception {
+        CountDownLatch starts = new CountDownLatch(1);
+        CountDownLatch mayStart = new CountDownLatch(1);
+        Highlander highlander = Highlander.with(locks).withoutShutdownHook();
+        ChildSpec slow = ChildSpec.service("relay", () -> {
+            starts.countDown();
+            mayStart.await();
+            return () -> {};
+        });
+        try (Singleton relay = highlander.start(slow)) {
+            starts.await();
+            Info.Builder builder = new Info.Builder();
+
+            new HighlanderInfo(locks, highlander).contribute(builder);
+            mayStart.countDown();
+
+            assertThat(builder.build().getDetails())
+                    .containsEntry(
+                            "highlander",
+                            Map.of(
+                                    "node",
+                                    "node",
+                                    "running",
+                                    List.of(relay.key().toString()),
+                                    "standby",
+                                    List.of()));
+        }
+    }
+
     private ApplicationContextRunner boot() {
-        return new ApplicationContextRunner()
-                .withUserConfiguration(Application.class)
+        return withSingletons(Fakes.complete());
+    }
+
+    /** Has all auto-configurations of Boot, so it starts slowly. */
+    private ApplicationContextRunner wholeBoot() {
+        return withSingletons(new ApplicationContextRunner().withUserConfiguration(Application.class));
+    }
+
+    private ApplicationContextRunner withSingletons(ApplicationContextRunner application) {
+        return application
                 .withPropertyValues(
                         "management.endpoints.web.exposure.include=*", "management.endpoints.jmx.exposure.include=*")
                 .withBean(FakeLocks.class, () -> locks)

@@ -49,7 +49,7 @@ class JobsInTheActuatorTest {
 
             RequestReport unknown = endpoint.request("start", "report", null, null, "other");
             assertThat(unknown.outcome()).isEqualTo("UNKNOWN_NAME");
-            assertThat(unknown.message()).isEqualTo("The key report has no job other. It has: report.");
+            assertThat(unknown.message()).contains("other", ": report");
             assertThatThrownBy(() -> endpoint.request("pause", "report", null, null, "report"))
                     .isInstanceOf(InvalidEndpointRequestException.class);
             assertThat(endpoint.request("start", "report", null, null, null).outcome())

@@ -88,6 +88,19 @@ class ReachabilityTest {
         assertThat(wellAt(2)).isFalse();
     }
 
+    @Test
+    void the_first_wait_is_not_an_outage_and_a_later_outage_counts_from_its_own_beginning() {
+        Problem waits = new Problem("FIRST_WAIT", "This node takes no key for 1 min 15 s.", "Wait.");
+        after(1, Condition.connecting(waits));
+        assertThat(wellAt(70)).isTrue();
+        assertThat(verdict(70).problem()).contains(waits);
+        assertThat(verdict(70).text()).doesNotContain("out of reach");
+
+        after(70, Condition.connecting(DOWN));
+        assertThat(wellAt(99)).isTrue();
+        assertThat(wellAt(100)).isFalse();
+    }
+
     private void after(long seconds, Condition condition) {
         present = present.after(condition, nanos(seconds));
     }

@@ -3,14 +3,19 @@ package dev.highlander.spring.internal.connections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.State;
+import dev.highlander.Transition;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Ran;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,18 +30,21 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * A database that froze for longer than the lease once halted the whole application, unless each data source had a {@code
- * socketTimeout}. The JVM of this test would be halted as well.
+ * A database that freezes for longer than the lease must not leave a singleton stuck, because that would halt the whole application.
+ * The data source has no {@code socketTimeout}.
  */
 @Tag("thorough")
 @DisabledOnOs(OS.WINDOWS)
 class FrozenDatabaseTest {
-    private static final Duration LEASE = Duration.ofSeconds(5);
+    /** Leaves a singleton 6 s to stop, which is enough on a busy machine. */
+    private static final Duration LEASE = Duration.ofSeconds(20);
+
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Test
@@ -46,6 +54,8 @@ class FrozenDatabaseTest {
                         .web(WebApplicationType.NONE)
                         .run(
                                 "--spring.datasource.url=" + server.url(),
+                                "--spring.datasource.hikari.validation-timeout=25000",
+                                "--highlander.when-stuck=report",
                                 "--highlander.postgres.url=" + server.url(),
                                 "--highlander.postgres.ledger=true",
                                 "--highlander.lease=" + LEASE)) {
@@ -53,7 +63,7 @@ class FrozenDatabaseTest {
             JdbcTemplate database = application.getBean(JdbcTemplate.class);
             assertThat(ran.next()).isEqualTo("waits for the database");
             CompletableFuture<Integer> request = CompletableFuture.supplyAsync(
-                    () -> database.queryForObject("select 7 from pg_sleep(10)", Integer.class));
+                    () -> database.queryForObject("select 7 from pg_sleep(20)", Integer.class));
             await().atMost(PATIENCE)
                     .until(() -> database.queryForObject(
                                     "select count(*) from pg_stat_activity where state = 'active' and query like '%pg_sleep(%'"
@@ -69,11 +79,12 @@ class FrozenDatabaseTest {
 
             List<ProcessHandle> frozen = freeze(server);
             try {
-                long since = System.nanoTime();
                 assertThat(poller.ended.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
                 assertThat(ran.next()).isEqualTo("waits no more");
-                await().atMost(PATIENCE).until(() -> System.nanoTime() - since > 2 * LEASE.toNanos());
+                Map<Key, State> stops = application.getBean(Application.class).stops;
+                await().atMost(PATIENCE).until(() -> stops.size() == 3);
+                assertThat(stops.values()).containsOnly(State.STANDBY);
             } finally {
                 signal("CONT", frozen);
             }
@@ -86,8 +97,9 @@ class FrozenDatabaseTest {
     private static List<ProcessHandle> freeze(PostgresServer server) throws IOException, InterruptedException {
         ProcessHandle postmaster = ProcessHandle.of(server.pid()).orElseThrow();
         signal("STOP", List.of(postmaster)); // it starts no further process then
+        // The postmaster thaws last, or it could reap a process before that one has got its signal.
         List<ProcessHandle> all =
-                Stream.concat(Stream.of(postmaster), postmaster.descendants()).toList();
+                Stream.concat(postmaster.descendants(), Stream.of(postmaster)).toList();
         signal("STOP", all);
         return all;
     }
@@ -102,6 +114,16 @@ class FrozenDatabaseTest {
     @EnableAutoConfiguration
     @EnableScheduling
     static class Application {
+        /** The state in which the first stop of each singleton has ended. */
+        private final Map<Key, State> stops = new ConcurrentHashMap<>();
+
+        @EventListener
+        void on(Transition transition) {
+            if (transition.from() == State.STOPPING) {
+                stops.putIfAbsent(transition.key(), transition.to());
+            }
+        }
+
         @Bean
         Ran ran() {
             return new Ran();

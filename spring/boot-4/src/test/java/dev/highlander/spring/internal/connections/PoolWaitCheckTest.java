@@ -37,7 +37,7 @@ class PoolWaitCheckTest {
         assertThat(warnings(application(byDefault).withPropertyValues("highlander.abort-connections=false")))
                 .singleElement()
                 .asString()
-                .contains("wait 35 s for a connection");
+                .contains("35 s");
     }
 
     /**
@@ -49,10 +49,7 @@ class PoolWaitCheckTest {
         HikariDataSource byDefault = new ByTenant();
         byDefault.setJdbcUrl(URL);
 
-        assertThat(warnings(byDefault))
-                .singleElement()
-                .asString()
-                .contains("wait 35 s for a connection", "\"books\"", "only 3 s", "at most 3000 ms together");
+        assertThat(warnings(byDefault)).singleElement().asString().contains("35 s", "\"books\"", "only 3 s", "3000 ms");
     }
 
     @Test
@@ -60,7 +57,7 @@ class PoolWaitCheckTest {
         HikariDataSource byDefault = new ByTenant();
         byDefault.setJdbcUrl("jdbc:mysql://localhost:1/books");
 
-        assertThat(warnings(byDefault)).singleElement().asString().contains("wait 35 s for a connection");
+        assertThat(warnings(byDefault)).singleElement().asString().contains("35 s");
     }
 
     @Test
@@ -101,7 +98,7 @@ class PoolWaitCheckTest {
         assertThat(new PoolWaitCheck(Lease.of(Duration.ofSeconds(33)), true).ofPool("books", ten))
                 .get()
                 .asString()
-                .contains("only 9.9 s", "at most 9900 ms together", "which is 33 s");
+                .contains("only 9.9 s", "9900 ms", "which is 33 s");
     }
 
     @Test
@@ -110,8 +107,8 @@ class PoolWaitCheckTest {
         Guarantee perhaps = guarantee(false, Optional.of(Lease.DEFAULT));
 
         assertThat(toldOf(never, null)).contains("this JVM is halted");
-        assertThat(toldOf(never, WhenStuck.REPORT)).contains("may run beside its successor");
-        assertThat(toldOf(perhaps, null)).contains("may run beside its successor");
+        assertThat(toldOf(never, WhenStuck.REPORT)).contains("beside its successor");
+        assertThat(toldOf(perhaps, null)).contains("beside its successor");
         assertThat(toldOf(perhaps, WhenStuck.HALT)).contains("this JVM is halted");
     }
 

@@ -84,7 +84,6 @@ class TermConnectionsTest {
                 FakeLocks.withLease(Time.system(), Lease.DEFAULT); // so that nothing has to be stopped in the end
         Fakes.on(once)
                 .withConfiguration(AutoConfigurations.of(TaskSchedulingAutoConfiguration.class))
-                .withPropertyValues("highlander.when-stuck=report") // halting would end the tests
                 .withBean(Frozen.class)
                 .withUserConfiguration(singleton)
                 .run(context -> {
@@ -107,7 +106,7 @@ class TermConnectionsTest {
 
             locks.lose(KEY, Loss.DISCONNECTED);
 
-            assertThat(next(seen)).asString().contains("another node may run its child");
+            assertThat(next(seen)).isInstanceOf(SQLException.class).asString().contains("another node");
         });
     }
 

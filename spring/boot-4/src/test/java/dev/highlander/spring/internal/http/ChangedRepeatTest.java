@@ -8,6 +8,7 @@ import dev.highlander.spring.SingletonRequests;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
@@ -20,6 +21,7 @@ import org.springframework.web.reactive.function.client.WebClient;
  * A request that was sent again once differed from the first. On Boot 4 it had the headers of the client's interceptors twice. On
  * Boot 3.5 it skipped these interceptors.
  */
+@Tag("thorough")
 class ChangedRepeatTest {
     private static final String MAILS = "http://relay.singleton/mails";
 

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -11,6 +12,7 @@ import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
 import org.springframework.web.service.registry.ImportHttpServices;
 
 /** The clients of {@code @ImportHttpServices} once knew no singletons, because their builders are not beans. */
+@Tag("thorough")
 class ImportedServicesTest {
     @AutoClose
     private final Receiver receiver = new Receiver();

@@ -6,6 +6,7 @@ import dev.highlander.spring.Fakes;
 import dev.highlander.spring.HighlanderHttpAutoConfiguration;
 import dev.highlander.spring.SingletonRequests;
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -15,6 +16,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Requests by {@link WebClient}. */
+@Tag("thorough")
 class ReactiveSingletonRequestsTest extends SingletonRequestsContract {
     @Override
     ApplicationContextRunner withBuilder(ApplicationContextRunner application) {

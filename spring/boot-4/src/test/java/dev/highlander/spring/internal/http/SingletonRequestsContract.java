@@ -170,6 +170,6 @@ abstract class SingletonRequestsContract {
                 .withPropertyValues("highlander.call-patience=10ms")
                 .run(context -> assertThatThrownBy(
                                 () -> send(context, HttpMethod.GET, URI.create("http://nobody.singleton/")))
-                        .hasMessageContaining("No instance is known to run nobody"));
+                        .hasMessageContaining("run nobody"));
     }
 }

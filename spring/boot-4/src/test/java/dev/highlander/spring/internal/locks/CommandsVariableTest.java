@@ -1,14 +1,11 @@
 package dev.highlander.spring.internal.locks;
 
+import static dev.highlander.spring.Refusals.analysis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.spring.Fakes;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.diagnostics.FailureAnalysis;
-import org.springframework.boot.diagnostics.FailureAnalyzer;
-import org.springframework.core.io.support.SpringFactoriesLoader;
-import org.springframework.core.io.support.SpringFactoriesLoader.FailureHandler;
 
 /**
  * An application that shared its environment with the {@code highlander} command, in which {@code HIGHLANDER_POSTGRES} is a URL,
@@ -50,16 +47,5 @@ class CommandsVariableTest {
                 .withPropertyValues("highlander.locks=postgress")
                 .run(context -> assertThat(analysis(context.getStartupFailure()).getAction())
                         .contains("POSTGRES", "LOCAL"));
-    }
-
-    /** As Boot makes it, of all that can say something the first. */
-    private static FailureAnalysis analysis(Throwable failure) {
-        return SpringFactoriesLoader.forDefaultResourceLocation(CommandsVariableTest.class.getClassLoader())
-                .load(FailureAnalyzer.class, FailureHandler.handleMessage((message, cause) -> {}))
-                .stream()
-                .map(analyzer -> analyzer.analyze(failure))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -11,6 +11,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.Driver;
 
@@ -18,6 +19,7 @@ import org.postgresql.Driver;
  * In an application server, and in the dev mode of Quarkus, the class loader of the driver does not see the application's. It is
  * tested here because the drivers of the two lines of Boot differ: the one of 3.5 asks no other class loader.
  */
+@Tag("thorough")
 final class DriverOfAnotherClassLoaderTest {
     private static URL placeOf(Class<?> type) {
         return type.getProtectionDomain().getCodeSource().getLocation();

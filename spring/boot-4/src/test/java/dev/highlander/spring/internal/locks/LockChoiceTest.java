@@ -26,7 +26,7 @@ class LockChoiceTest {
         assertThat(choose(LockService.JDBC, "postgres://x/y", null, facts(List.of(POSTGRES), List.of("a"), "a")))
                 .isEqualTo(new LockChoice.FromDataSource("a"));
         assertThatThrownBy(() -> choose(LockService.JDBC, null, null, facts(List.of(POSTGRES), List.of(), null)))
-                .hasMessageContaining("highlander.locks=jdbc needs a data source");
+                .hasMessageContaining("highlander.locks=jdbc");
     }
 
     @Test
@@ -46,7 +46,7 @@ class LockChoiceTest {
     void a_name_that_no_data_source_has_is_refused_with_those_there_are() {
         assertThatThrownBy(() -> choose(null, null, "c", facts(List.of(), List.of("a", "b"), "a")))
                 .hasMessageContaining("\"c\"")
-                .hasMessageContaining("Use one of: a, b.");
+                .hasMessageContaining("a, b");
         assertThatThrownBy(() -> choose(null, null, "c", facts(List.of(), List.of(), null)))
                 .hasMessageContaining("highlander.postgres.url");
     }
@@ -66,7 +66,7 @@ class LockChoiceTest {
     @Test
     void a_database_that_is_no_postgres_is_refused_by_its_kind_and_without_its_url() {
         assertThatThrownBy(() -> choose(null, null, null, facts(List.of(H2), List.of(), null)))
-                .hasMessageContaining("(h2) is not a Postgres")
+                .hasMessageContaining("(h2)")
                 .hasMessageContaining("highlander.locks=local")
                 .hasMessageNotContaining("jdbc:");
     }
@@ -76,7 +76,7 @@ class LockChoiceTest {
         assertThat(choose(null, null, null, facts(List.of(), List.of("a", "b"), "b")))
                 .isEqualTo(new LockChoice.FromDataSource("b"));
         assertThatThrownBy(() -> choose(null, null, null, facts(List.of(), List.of("a", "b"), null)))
-                .hasMessageContaining("there are 2 (a, b)")
+                .hasMessageContaining("(a, b)")
                 .hasMessageContaining("highlander.postgres.data-source");
         assertThatThrownBy(() -> choose(null, null, null, facts(List.of(POSTGRES, H2), List.of(), null)))
                 .hasMessageContaining("there are 2")

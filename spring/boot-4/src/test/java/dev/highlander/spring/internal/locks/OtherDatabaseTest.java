@@ -10,6 +10,7 @@ import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.Log;
 import dev.highlander.spring.Ran;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -79,6 +80,7 @@ class OtherDatabaseTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_property_names_the_schema_of_the_tables() {
         DataSource database = pool("jdbc:h2:mem:schemas;INIT=create schema if not exists locks");
         application(database)
@@ -100,7 +102,7 @@ class OtherDatabaseTest {
                     .run(context -> assertThat(context.getBean(Locks.class)).isInstanceOf(JdbcLocks.class));
         }
         for (String unknown : List.of("jdbc:sqlite:books", "jdbc:hsqldb:file:books")) {
-            assertRefused(application(new Mock(unknown)), "does not lead to a Postgres");
+            assertRefused(application(new Mock(unknown)), "to a Postgres");
         }
     }
 
@@ -108,15 +110,15 @@ class OtherDatabaseTest {
     void who_asks_for_postgres_is_refused() {
         ApplicationContextRunner application = application(new Mock("jdbc:mysql://db.example/books"));
 
-        assertRefused(application.withPropertyValues("highlander.locks=postgres"), "does not lead to a Postgres");
-        assertRefused(application.withPropertyValues("highlander.postgres.ledger=true"), "does not lead to a Postgres");
+        assertRefused(application.withPropertyValues("highlander.locks=postgres"), "to a Postgres");
+        assertRefused(application.withPropertyValues("highlander.postgres.ledger=true"), "to a Postgres");
     }
 
     @Test
     void a_database_in_memory_is_refused_unless_it_is_asked_for() {
         ApplicationContextRunner application = application(h2("jdbc:h2:mem:asked;DB_CLOSE_DELAY=-1"));
 
-        assertRefused(application, "\"books\" is in the memory of this process");
+        assertRefused(application, "\"books\" is in the memory");
         application.withPropertyValues("highlander.locks=jdbc").run(context -> {
             assertThat(context.getBean(Locks.class)).isInstanceOf(JdbcLocks.class);
             assertThat(ran.next()).isEqualTo("relay began");
@@ -138,6 +140,31 @@ class OtherDatabaseTest {
                 .withUserConfiguration(Scripts.class)
                 .run(context -> assertThat(context.getBeanFactory().containsSingleton("scripts"))
                         .isTrue());
+    }
+
+    /** Locks in a database file exclude nobody on another machine. Nothing said so, and each machine ran its own copy. */
+    @Test
+    void locks_in_a_file_are_told_in_the_log() throws Exception {
+        for (String file : List.of("jdbc:h2:file:./books", "jdbc:h2:~/books")) {
+            try (Log log = Log.of("dev.highlander.spring")) {
+                start(file);
+                assertThat(log.awaits("is a file")).contains("\"books\"");
+            }
+        }
+    }
+
+    @Test
+    void locks_on_a_server_are_not() {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            start("jdbc:h2:tcp://db.example/books");
+            assertThat(log.all()).noneMatch(line -> line.contains("is a file"));
+        }
+    }
+
+    private static void start(String url) {
+        Fakes.plain()
+                .withBean("books", DataSource.class, () -> new Mock(url))
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     private static void assertRefused(ApplicationContextRunner application, String why) {

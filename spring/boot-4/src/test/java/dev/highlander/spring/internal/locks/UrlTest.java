@@ -1,5 +1,7 @@
 package dev.highlander.spring.internal.locks;
 
+import static dev.highlander.spring.Refusals.SECRET;
+import static dev.highlander.spring.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,9 +13,6 @@ import dev.highlander.lock.Locks;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Ran;
-import dev.highlander.spring.internal.SetupFailureAnalyzer;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -25,7 +24,6 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -34,8 +32,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** {@code highlander.url} with the lock services that come with Highlander. {@code ClusterTest} covers the cluster. */
 class UrlTest {
-    private static final String SECRET = "xyzzy";
-
     private final Ran ran = new Ran();
 
     private ApplicationContextRunner application(String url, String... properties) {
@@ -63,6 +59,7 @@ class UrlTest {
     }
 
     @Test
+    @Tag("thorough")
     void tables_are_at_the_url_in_their_schema_and_come_after_the_scripts_of_the_application() {
         String url = "jdbc:h2:mem:url;INIT=create schema if not exists locks";
         application(url, "highlander.jdbc.schema=locks", "highlander.lease=1s", "highlander.when-stuck=report")
@@ -112,6 +109,7 @@ class UrlTest {
     }
 
     @Test
+    @Tag("thorough")
     void postgres_stores_records_of_jobs_on_request_and_otherwise_names_the_property() {
         PostgresServer server = PostgresServer.shared(18);
         String url = server.url(server.newDatabase());
@@ -129,6 +127,7 @@ class UrlTest {
 
     /** A node that may announce keeps two spare locks, which it takes with its first check. */
     @Test
+    @Tag("thorough")
     void postgres_has_quiet_heartbeats_on_request() {
         assertSpareLocks(false, 2);
         assertSpareLocks(true, 0);
@@ -197,20 +196,6 @@ class UrlTest {
                 application("cluster://x?secret=" + SECRET + "1", "highlander.cluster.secret=" + SECRET + "2"),
                 "secret has two values",
                 "highlander.cluster.*");
-    }
-
-    static void assertRefused(ApplicationContextRunner application, String what, String remedy) {
-        application.run(context -> {
-            assertThat(context).hasFailed();
-            StringWriter trace = new StringWriter();
-            context.getStartupFailure().printStackTrace(new PrintWriter(trace));
-            FailureAnalysis analysis = new SetupFailureAnalyzer().analyze(context.getStartupFailure());
-
-            assertThat(analysis).as("%s", trace).isNotNull();
-            assertThat(analysis.getDescription()).contains(what);
-            assertThat(analysis.getAction()).contains(remedy);
-            assertThat(trace.toString()).doesNotContain(SECRET);
-        });
     }
 
     private static void execute(String url, String sql) throws SQLException {

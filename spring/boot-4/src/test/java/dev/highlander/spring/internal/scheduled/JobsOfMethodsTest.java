@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Highlander;
 import dev.highlander.Term;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.Run;
@@ -114,10 +115,27 @@ class JobsOfMethodsTest extends ScheduledFixture {
     Stream<DynamicTest> a_wrong_attribute_fails_the_start() {
         return Stream.of(
                 refused(Attributes.class, "retries=many", "retries is \"many\""),
-                refused(Attributes.class, "retries=101", "101 retries are out of range"),
+                refused(Attributes.class, "retries=101", "101 retries"),
                 refused(Attributes.class, "limit=0s", "time limit"),
                 refused(Attributes.class, "anybody=yes", "startedByAnybody is \"yes\""),
                 refused(LimitedLoop.class, "loop", "are for @Scheduled methods"));
+    }
+
+    /** An instance whose schedule was switched off by {@code cron = "-"} once kept the key for ever, so the job ran on no instance. */
+    @Test
+    void an_instance_that_runs_no_method_of_a_key_does_not_claim_it() {
+        application(Nightly.class)
+                .withPropertyValues("night=-")
+                .run(context -> assertThat(context.getBean(Highlander.class).singletons())
+                        .isEmpty());
+    }
+
+    @Test
+    void an_instance_that_runs_one_claims_it() {
+        application(Nightly.class)
+                .withPropertyValues("night=0 0 3 * * *")
+                .run(context -> assertThat(context.getBean(Highlander.class).singletons())
+                        .hasSize(1));
     }
 
     private DynamicTest refused(Class<?> bean, String property, String message) {
@@ -206,5 +224,11 @@ class JobsOfMethodsTest extends ScheduledFixture {
     static class LimitedLoop {
         @ClusterSingleton(value = "jobs", timeLimit = "1m")
         void loop() {}
+    }
+
+    static class Nightly {
+        @Scheduled(cron = "${night}")
+        @ClusterSingleton("jobs")
+        void run() {}
     }
 }

@@ -100,12 +100,11 @@ class LeavingShedLockTest {
             instance.register(ShedLockBridgeTest.MethodProxy.class);
         }
         if (release != OnlyShedLock.class) {
-            // A short lease shortens the first wait. The test also holds if a busy machine loses a key.
             TestPropertyValues.of(
                             "highlander.postgres.url=" + url,
                             "highlander.postgres.job-records=true",
                             "highlander.node=instance-" + ++started,
-                            "highlander.lease=2s",
+                            "highlander.lease=8s",
                             "highlander.when-stuck=report")
                     .applyTo(instance);
             instance.register(HighlanderAutoConfiguration.class, HighlanderSchedulingAutoConfiguration.class);

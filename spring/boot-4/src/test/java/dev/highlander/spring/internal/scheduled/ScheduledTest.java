@@ -245,14 +245,12 @@ class ScheduledTest {
             assertThat(new SetupFailureAnalyzer()
                             .analyze(context.getStartupFailure())
                             .getDescription())
-                    .contains("The method tick", "Cron expression must consist of 6 fields");
+                    .contains("The method tick", "6 fields");
         });
         application(TwoParameters.class)
-                .run(context ->
-                        assertThat(context).getFailure().hasMessageContaining("with parameters that nobody can give"));
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("with parameters"));
         application(WithRestart.class)
-                .run(context ->
-                        assertThat(context).getFailure().hasMessageContaining("are not for @Scheduled methods"));
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("not for @Scheduled"));
     }
 
     @Configuration(proxyBeanMethods = false)

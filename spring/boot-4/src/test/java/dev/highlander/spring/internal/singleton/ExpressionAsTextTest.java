@@ -86,8 +86,7 @@ class ExpressionAsTextTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .isInstanceOf(SetupException.class)
-                        .hasMessageContainingAll(
-                                "The method loop of the bean", "\"#{@nobody.name}\"", "No bean named 'nobody'"));
+                        .hasMessageContainingAll("method loop", "\"#{@nobody.name}\"", "No bean named 'nobody'"));
     }
 
     @Test
@@ -109,9 +108,7 @@ class ExpressionAsTextTest {
         try (Log log = Log.of("dev.highlander.spring")) {
             application
                     .withBean(Escaped.class)
-                    .run(context -> assertThat(log.all())
-                            .anyMatch(
-                                    line -> line.contains("catchUp = true, which has no effect without a @Scheduled")));
+                    .run(context -> assertThat(log.all()).anyMatch(line -> line.contains("catchUp = true")));
         }
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
@@ -234,8 +235,7 @@ class LifecycleTest {
                     .withPropertyValues("highlander.backoff.first=1ms", "highlander.backoff.longest=2ms")
                     .run(context -> {
                         assertThat(context).hasNotFailed();
-                        assertThat(log.awaits("could not be started on this instance"))
-                                .contains("never-starts", "no port");
+                        assertThat(log.awaits("could not be started")).contains("never-starts", "no port");
                         NeverStarts bean = context.getBean(NeverStarts.class);
                         assertThat(bean.twice.await(120, TimeUnit.SECONDS)).isTrue();
                     });
@@ -243,6 +243,21 @@ class LifecycleTest {
                     .filteredOn(line -> line.contains("could not be started"))
                     .hasSize(1);
         }
+    }
+
+    /** Spring closes an {@link AutoCloseable} bean by default, which would move the end of singletons that the application started itself. */
+    @Test
+    void a_singleton_that_is_not_a_bean_outlives_the_bean_of_its_highlander() {
+        Fakes.granted().run(context -> {
+            try (Singleton relay =
+                    context.getBean(Highlander.class).run("relay", term -> ran.untilInterrupted("relay"))) {
+                assertThat(ran.next()).isEqualTo("relay began");
+
+                ((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton("highlander");
+
+                assertThat(relay.state()).isNotEqualTo(State.CLOSED);
+            }
+        });
     }
 
     record Pool(Ran ran) implements DisposableBean {

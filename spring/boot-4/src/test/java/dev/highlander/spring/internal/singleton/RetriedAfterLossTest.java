@@ -68,7 +68,6 @@ class RetriedAfterLossTest {
         FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofSeconds(30)));
         Fakes.on(locks)
                 .withConfiguration(AutoConfigurations.of(TaskSchedulingAutoConfiguration.class))
-                .withPropertyValues("highlander.when-stuck=report") // halting would end the tests
                 .withInitializer(context -> {
                     AopConfigUtils.registerAutoProxyCreatorIfNecessary((BeanDefinitionRegistry) context);
                     AopConfigUtils.forceAutoProxyCreatorToUseClassProxying((BeanDefinitionRegistry) context);

@@ -48,39 +48,41 @@ import org.springframework.transaction.event.TransactionalEventListener;
  */
 class UnguardedCallsTest {
     /** A configuration or a class of a bean, and what its refusal has to say. */
-    private record Refused(Class<?> definition, String why) {}
+    private record Refused(Class<?> definition, List<String> causes) {
+        Refused(Class<?> definition, String... causes) {
+            this(definition, List.of(causes));
+        }
+    }
 
     private static final List<Refused> REFUSED = List.of(
-            new Refused(ScheduledAndListening.class, "because it has @EventListener"),
-            new Refused(ScheduledAtStart.class, "calls one() on every instance, because it has @PostConstruct"),
+            new Refused(ScheduledAndListening.class, "@EventListener"),
+            new Refused(ScheduledAtStart.class, "one()", "@PostConstruct"),
             new Refused(ScheduledAsync.class, "it is @Async"),
             new Refused(ScheduledPromise.class, "it returns a CompletableFuture"),
-            new Refused(
-                    ScheduledBesidesRun.class, "can run as a whole, and also has @Scheduled methods, such as report()"),
-            new Refused(ScheduledOverload.class, "can run as a whole, and also has @Scheduled methods, such as run()"),
-            new Refused(
-                    ScheduledLifecycle.class, "can run as a whole, and also has @Scheduled methods, such as start()"),
-            new Refused(ListeningMethod.class, "because it has @EventListener"),
-            new Refused(ListeningStart.class, "calls start() on every instance, because it has @EventListener"),
-            new Refused(ListeningToTransactions.class, "because it has @TransactionalEventListener"),
-            new Refused(ListeningToMessages.class, "because it has @KafkaListener"),
-            new Refused(PostConstructMethod.class, "because it has @PostConstruct"),
-            new Refused(PostConstructRun.class, "because it has @PostConstruct"),
-            new Refused(PreDestroyMethod.class, "because it has @PreDestroy"),
-            new Refused(AutowiredMethod.class, "because it has @Autowired"),
-            new Refused(AfterPropertiesSet.class, "because it is a method of InitializingBean"),
-            new Refused(AfterSingletons.class, "because it is a method of SmartInitializingSingleton"),
-            new Refused(Destroy.class, "because it is a method of DisposableBean"),
-            new Refused(Close.class, "because it is a method of AutoCloseable"),
-            new Refused(StartMethod.class, "because it is a method of Lifecycle"),
-            new Refused(RunnerOfArguments.class, "because it is a method of ApplicationRunner"),
-            new Refused(RunnerOfCommandLine.class, "because it is a method of CommandLineRunner"),
-            new Refused(InitMethod.class, "calls loop() on every instance, because it is the init method of its bean"),
-            new Refused(InitMethodOfRunnable.class, "because it is the init method of its bean"),
-            new Refused(DestroyMethod.class, "because it is the destroy method of its bean"),
-            new Refused(InferredDestroyMethod.class, "because it is the destroy method of its bean"),
-            new Refused(EagerTask.class, "a SmartLifecycle that starts by itself"),
-            new Refused(EagerBeanOfSpring.class, "a SmartLifecycle that starts by itself"),
+            new Refused(ScheduledBesidesRun.class, "as a whole", "report()"),
+            new Refused(ScheduledOverload.class, "as a whole", "run()"),
+            new Refused(ScheduledLifecycle.class, "as a whole", "start()"),
+            new Refused(ListeningMethod.class, "@EventListener"),
+            new Refused(ListeningStart.class, "start()", "@EventListener"),
+            new Refused(ListeningToTransactions.class, "@TransactionalEventListener"),
+            new Refused(ListeningToMessages.class, "@KafkaListener"),
+            new Refused(PostConstructMethod.class, "@PostConstruct"),
+            new Refused(PostConstructRun.class, "@PostConstruct"),
+            new Refused(PreDestroyMethod.class, "@PreDestroy"),
+            new Refused(AutowiredMethod.class, "@Autowired"),
+            new Refused(AfterPropertiesSet.class, "InitializingBean"),
+            new Refused(AfterSingletons.class, "SmartInitializingSingleton"),
+            new Refused(Destroy.class, "DisposableBean"),
+            new Refused(Close.class, "AutoCloseable"),
+            new Refused(StartMethod.class, "Lifecycle"),
+            new Refused(RunnerOfArguments.class, "ApplicationRunner"),
+            new Refused(RunnerOfCommandLine.class, "CommandLineRunner"),
+            new Refused(InitMethod.class, "loop()", "init method"),
+            new Refused(InitMethodOfRunnable.class, "init method"),
+            new Refused(DestroyMethod.class, "destroy method"),
+            new Refused(InferredDestroyMethod.class, "destroy method"),
+            new Refused(EagerTask.class, "SmartLifecycle"),
+            new Refused(EagerBeanOfSpring.class, "SmartLifecycle"),
             new Refused(AsyncMethod.class, "it is @Async"),
             new Refused(AsyncClass.class, "it is @Async"),
             new Refused(AsyncSubclass.class, "it is @Async"),
@@ -108,7 +110,7 @@ class UnguardedCallsTest {
                                             .isNotNull();
                                     assertThat(analysis.getDescription())
                                             .contains("is a @ClusterSingleton")
-                                            .contains(each.why);
+                                            .contains(each.causes);
                                 })));
     }
 

@@ -29,9 +29,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
-/** The endpoint once answered every request with 200, and took a misspelt name for a success. */
+/** The HTTP status and the outcome of requests to the endpoint. */
 @Tag("thorough") // each request waits for answers
-class FailureAsSuccessTest {
+class EndpointRequestsTest {
     @TempDir
     private Path directory;
 

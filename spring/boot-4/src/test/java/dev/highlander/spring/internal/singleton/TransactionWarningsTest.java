@@ -11,12 +11,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-/** A loop once called a {@code @Transactional} method of its own bean, and its steps ran without a transaction. */
-class SelfCallsTest {
+/** Warnings of a loop that runs in one endless transaction, or whose calls within its bean get no transaction. */
+class TransactionWarningsTest {
     @TestFactory
     Stream<DynamicTest> a_transaction_that_a_call_within_the_bean_leaves_out_is_warned_of() {
         return Stream.of(Direct.class, Indirect.class, InLambda.class, Inherited.class, OfClass.class, AsTask.class)
@@ -25,7 +26,7 @@ class SelfCallsTest {
                         () -> assertThat(warning(each))
                                 .get()
                                 .asString()
-                                .contains("calls step() of the same bean", "has no effect", "TransactionTemplate")));
+                                .contains("calls step()", "has no effect", "TransactionTemplate")));
     }
 
     @TestFactory
@@ -33,6 +34,33 @@ class SelfCallsTest {
         return Stream.of(Uncalled.class, ThroughProxy.class, OfOtherBean.class)
                 .map(each -> DynamicTest.dynamicTest(
                         each.getSimpleName(), () -> assertThat(warning(each)).isEmpty()));
+    }
+
+    @Test
+    void a_singleton_in_one_transaction_is_warned_of() {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            start(InOneTransaction.class);
+
+            assertThat(log.all())
+                    .singleElement()
+                    .asString()
+                    .contains("loop", "\"relay\"", "@Transactional", "one transaction");
+        }
+    }
+
+    @Test
+    void one_outside_of_its_class_transactions_is_not() {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            start(Outside.class);
+
+            assertThat(log.all()).isEmpty();
+        }
+    }
+
+    private static void start(Class<?> bean) {
+        Fakes.granted()
+                .withBean("relay", bean)
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     private static Optional<String> warning(Class<?> bean) {
@@ -144,5 +172,18 @@ class SelfCallsTest {
         void loop() {
             other.step();
         }
+    }
+
+    @Transactional
+    static class InOneTransaction {
+        @ClusterSingleton("relay")
+        void loop() {}
+    }
+
+    @Transactional
+    static class Outside {
+        @ClusterSingleton("relay")
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        void loop() {}
     }
 }

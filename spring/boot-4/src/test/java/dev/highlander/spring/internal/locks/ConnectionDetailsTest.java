@@ -3,8 +3,12 @@ package dev.highlander.spring.internal.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.spring.ApplicationDatabase;
+import dev.highlander.spring.ApplicationDatabases;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.HighlanderAutoConfiguration;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -19,20 +23,17 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.SimpleThreadScope;
 
-/**
- * An application that Spring has one data source for, whatever others there are, was refused for having two: a second one
- * that is no default candidate, as Boot's guide has it, and one that is refreshed, behind whose proxy is another bean.
- */
-class SecondDataSourceTest {
+/** Highlander finds the application's database in Boot's connection details, or among several data sources. */
+class ConnectionDetailsTest {
     @Test
-    void one_that_is_injected_by_its_qualifier_only_is_not_in_the_way() {
+    void a_second_data_source_that_is_injected_by_its_qualifier_only_is_not_in_the_way() {
         Fakes.plain()
                 .withUserConfiguration(WithReports.class)
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
-    void one_that_is_made_anew_behind_a_proxy_is_one() {
+    void a_refreshed_data_source_and_its_proxy_count_as_one() {
         new ApplicationContextRunner()
                 .withInitializer(context -> {
                     context.getBeanFactory().registerScope("refresh", new SimpleThreadScope());
@@ -45,9 +46,23 @@ class SecondDataSourceTest {
                 });
     }
 
+    @Test
+    void the_url_and_the_log_in_come_from_boot() {
+        String url = "jdbc:h2:mem:details";
+        Fakes.complete("DataSourceAutoConfiguration")
+                .withBean(FakeLocks.class, () -> FakeLocks.withoutLease(Time.system()))
+                .withPropertyValues(
+                        "spring.datasource.url=" + url,
+                        "spring.datasource.username=anna",
+                        "spring.datasource.password=secret")
+                .run(context -> assertThat(
+                                context.getBean(ApplicationDatabases.class).all())
+                        .containsExactly(new ApplicationDatabase(url, "anna", "secret")));
+    }
+
     private static void refreshed(BeanDefinitionRegistry registry) {
         AbstractBeanDefinition orders = BeanDefinitionBuilder.genericBeanDefinition(
-                        HikariDataSource.class, SecondDataSourceTest::orders)
+                        HikariDataSource.class, ConnectionDetailsTest::orders)
                 .setScope("refresh")
                 .getBeanDefinition();
         var proxy = ScopedProxyUtils.createScopedProxy(new BeanDefinitionHolder(orders, "dataSource"), registry, true);

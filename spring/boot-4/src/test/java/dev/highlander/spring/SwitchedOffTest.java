@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.State;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.connections.TermConnections;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
@@ -19,10 +21,12 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** With {@code highlander.enabled=false}, an application once did not start if it injected the beans that the guide names. */
-class InjectedWhileOffTest {
+/** With {@code highlander.enabled=false}, nothing runs, but the beans that the guide names can still be injected. */
+class SwitchedOffTest {
     private static final String SENT = "http://mail-relay.singleton/sent";
 
+    private final ApplicationContextRunner application =
+            Fakes.complete().withBean(FakeLocks.class, () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT));
     private final ApplicationContextRunner off = Fakes.complete().withPropertyValues("highlander.enabled=false");
 
     @Test
@@ -90,6 +94,43 @@ class InjectedWhileOffTest {
     void clients_and_spring_integration_may_be_absent() {
         off.withClassLoader(new FilteredClassLoader("org.springframework.web", "org.springframework.integration"))
                 .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    /**
+     * An instance with {@code HIGHLANDER_ENABLED=0} once ran the singletons of production, because only the text {@code false} switched
+     * them off.
+     */
+    @Test
+    void each_word_for_false_switches_it_off() {
+        for (String word : List.of("0", "no", "OFF", "false")) {
+            application
+                    .withPropertyValues("highlander.enabled=" + word)
+                    .run(context -> assertThat(context)
+                            .as(word)
+                            .hasNotFailed()
+                            .doesNotHaveBean(Highlander.class)
+                            .doesNotHaveBean(ApplicationDatabases.class));
+        }
+    }
+
+    @Test
+    void each_word_for_true_leaves_it_on() {
+        for (String word : List.of("1", "yes")) {
+            application
+                    .withPropertyValues("highlander.enabled=" + word)
+                    .run(context -> assertThat(context)
+                            .as(word)
+                            .hasSingleBean(Highlander.class)
+                            .hasSingleBean(ApplicationDatabases.class));
+        }
+    }
+
+    @Test
+    void connections_are_left_alone_for_each_word_for_false() {
+        application
+                .withPropertyValues("highlander.abort-connections=0")
+                .run(context ->
+                        assertThat(context).hasSingleBean(Highlander.class).doesNotHaveBean(TermConnections.class));
     }
 
     record Injects(Highlander highlander, SingletonRequests requests, ReactiveSingletonRequests reactive) {}

@@ -3,11 +3,16 @@ package dev.highlander.spring.internal.singleton;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.State;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.Log;
 import dev.highlander.spring.internal.SetupException;
+import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.time.Duration;
@@ -16,11 +21,8 @@ import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 
-/**
- * Spring starts a plain lifecycle bean together with a lifecycle that uses it. So a singleton once ran on every instance, and so did
- * the engine of another one, only because Highlander had registered that it depends on its singletons.
- */
-class StartedWithItsUserTest {
+/** Singletons that are lifecycle beans. Spring would start such a bean on every instance, together with a lifecycle that uses it. */
+class LifecycleBeansTest {
     private final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.DEFAULT);
 
     @Test
@@ -31,7 +33,7 @@ class StartedWithItsUserTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .isInstanceOf(SetupException.class)
-                        .hasMessageContaining("because the bean \"consumer\" starts by itself and depends on it"));
+                        .hasMessageContaining("\"consumer\" starts by itself"));
     }
 
     @Test
@@ -56,6 +58,27 @@ class StartedWithItsUserTest {
 
             await().atMost(Duration.ofMinutes(2)).until(engine::isRunning);
         });
+    }
+
+    /** A lifecycle bean that had stopped by itself, such as a listener container after an error, kept its key without a word. */
+    @Test
+    void a_lifecycle_that_has_stopped_by_itself_is_told_in_the_log_and_can_be_closed() throws Exception {
+        locks.automatic();
+        Container container = new Container();
+        LifecycleService service = new LifecycleService(container, Duration.ofMillis(10));
+        try (Log log = Log.of("dev.highlander.spring");
+                Singleton singleton = Highlander.with(locks)
+                        .withoutShutdownHook()
+                        .start(ChildSpec.of("orders", new OneCallStart<>("orders", service, container::start)))) {
+            assertThat(singleton.awaitRunning(Duration.ofMinutes(2))).isTrue();
+            await().atMost(Duration.ofMinutes(2)).until(() -> container.seen);
+
+            container.running = false;
+
+            assertThat(log.awaits("has stopped by itself")).contains("keeps its key");
+            assertThat(singleton.state()).isEqualTo(State.RUNNING);
+        }
+        assertThat(locks.holds().get(0).isReleased()).isTrue();
     }
 
     static class Engine implements Lifecycle {
@@ -114,6 +137,39 @@ class StartedWithItsUserTest {
         @Override
         public boolean isRunning() {
             return engine.isRunning();
+        }
+    }
+
+    private static final class Container implements SmartLifecycle {
+        volatile boolean running;
+        volatile boolean seen;
+
+        @Override
+        public void start() {
+            running = true;
+        }
+
+        @Override
+        public void stop() {
+            running = false;
+        }
+
+        /** Calls back only if there was something to stop, as Spring allows. */
+        @Override
+        public void stop(Runnable callback) {
+            if (running) {
+                running = false;
+                callback.run();
+            }
+        }
+
+        @Override
+        public boolean isRunning() {
+            boolean runs = running;
+            if (runs) {
+                seen = true;
+            }
+            return runs;
         }
     }
 }

@@ -6,9 +6,11 @@ import dev.highlander.Highlander;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.internal.SetupException;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
@@ -21,8 +23,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The ledger was created before Flyway ran, and Flyway refuses a new database that has tables. Boot orders all initializers alike. */
-class LedgerBeforeMigrationsTest {
+/** The ledger comes after the application's own tables, because Flyway refuses a new database that has tables. */
+@Tag("thorough")
+class LedgerTest {
     private final PostgresServer server = PostgresServer.shared(18);
     private final List<String> made = new ArrayList<>();
 
@@ -56,6 +59,19 @@ class LedgerBeforeMigrationsTest {
                             .getBean("scripts")
                             .isNotNull());
         }
+    }
+
+    /** An application with {@code highlander.postgres.ledger-schema} alone once kept no ledger, and did not say so. */
+    @Test
+    void a_schema_without_a_ledger_is_refused() {
+        Fakes.plain()
+                .withPropertyValues(
+                        "highlander.postgres.url=postgres://localhost:1/none", "highlander.postgres.ledger-schema=ops")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOf(SetupException.class)
+                        .hasMessageContaining("highlander.postgres.ledger=true"));
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.Log;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -10,17 +11,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
-/** The tasks that a singleton added as a {@link SchedulingConfigurer} once ran on every instance, without a word. */
-class TasksOfAConfigurerTest extends ScheduledFixture {
+/** A job fails the start of its application if it would run on every instance, or on none. */
+class RefusedJobsTest extends ScheduledFixture {
     private static final Duration HOUR = Duration.ofHours(1);
 
     @TestFactory
-    Stream<DynamicTest> a_task_of_a_singleton_is_refused() {
+    Stream<DynamicTest> a_task_that_a_singleton_adds_as_a_configurer_is_refused() {
         return Stream.of(
                 refused("cron", tasks -> tasks.addCronTask(() -> {}, "@daily")),
                 refused("rate", tasks -> tasks.addFixedRateTask(() -> {}, HOUR)),
@@ -57,6 +59,45 @@ class TasksOfAConfigurerTest extends ScheduledFixture {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
+    @Test
+    void an_object_from_create_bean_fails_the_start() {
+        application(Creates.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContainingAll("Export", "is not a bean"));
+    }
+
+    @Test
+    void a_loop_from_initialize_bean_fails_the_start() {
+        application(Initializes.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContainingAll("Relay", "is not a bean"));
+    }
+
+    @Test
+    void a_further_copy_of_a_bean_is_accepted() {
+        application(Creates.class, Export.class)
+                .run(context -> assertThat(singleton(context).key()).isEqualTo(JOBS));
+    }
+
+    @Test
+    void an_object_that_is_made_after_the_start_is_logged() {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            application().run(context -> {
+                context.getAutowireCapableBeanFactory().initializeBean(new Export(), "export");
+
+                assertThat(log.all()).anyMatch(line -> line.contains("Export") && line.contains("is not a bean"));
+            });
+        }
+    }
+
+    @Test
+    void an_unknown_scheduler_fails_the_start_before_any_job_has_claimed_its_key() {
+        application(Correct.class, Mistaken.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("slowJobs", "Correct the attribute scheduler"));
+
+        assertThat(locks.holds()).isEmpty();
+    }
+
     @ClusterSingleton("jobs")
     record Keyed(Consumer<ScheduledTaskRegistrar> adding) implements SchedulingConfigurer {
         @Scheduled(cron = "@daily")
@@ -72,5 +113,40 @@ class TasksOfAConfigurerTest extends ScheduledFixture {
     static class Loop implements Runnable {
         @Override
         public void run() {}
+    }
+
+    static class Export {
+        @Scheduled(cron = "@daily")
+        @ClusterSingleton("jobs")
+        void export() {}
+    }
+
+    static class Relay {
+        @ClusterSingleton("relay")
+        void loop() {}
+    }
+
+    static class Creates {
+        Creates(AutowireCapableBeanFactory beans) {
+            beans.createBean(Export.class);
+        }
+    }
+
+    static class Initializes {
+        Initializes(AutowireCapableBeanFactory beans) {
+            beans.initializeBean(new Relay(), "relay");
+        }
+    }
+
+    static class Correct {
+        @Scheduled(cron = "@daily")
+        @ClusterSingleton("other")
+        void daily() {}
+    }
+
+    @ClusterSingleton("jobs")
+    static class Mistaken {
+        @Scheduled(fixedDelay = 1000, scheduler = "slowJobs")
+        void poll() {}
     }
 }
