@@ -15,8 +15,10 @@
   <description>What is another class in Spring Boot 3.5 than in other lines of it; without effect in those.</description>
 
   <properties>
-    <!-- Each build runs the tests on Boot 4. On Boot 3.5, all of them belong to the long tests. -->
-    <tests.with.tag>thorough</tests.with.tag>
+    <!-- Each build runs the tests on Boot 4. On Boot 3.5, only the profiles below compile and run them. -->
+    <maven.test.skip>true</maven.test.skip>
+    <!-- Error Prone has checked the same sources on Boot 4. -->
+    <errorprone.test>${errorprone.none}</errorprone.test>
   </properties>
 
   <dependencyManagement>
@@ -245,6 +247,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
+          <!-- The dependencies of tests look unused if the tests are not compiled. -->
+          <ignoreNonCompile>${maven.test.skip}</ignoreNonCompile>
           <!-- Starters, which have no classes; and what tests use of what comes with them. -->
           <ignoredUnusedDeclaredDependencies>
             <dependency>org.springframework.boot:spring-boot-starter-*</dependency>
@@ -273,8 +277,47 @@
     <profile>
       <id>thorough</id>
       <properties>
-        <tests.with.tag></tests.with.tag>
+        <maven.test.skip>false</maven.test.skip>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- These parts differ between the lines of Boot: health, HTTP clients, connection details, the driver and @Scheduled. -->
+              <includes>
+                <include>AbsentClassesTest</include>
+                <include>ActuatorTest</include>
+                <include>**/http/*Test</include>
+                <include>ConnectionDetailsTest</include>
+                <include>DriverOfAnotherClassLoaderTest</include>
+                <include>**/scheduled/*Test</include>
+                <include>!LeavingShedLockTest</include>
+                <include>!TicksThroughThePoolTest</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
+      <id>drills</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes combine.self="override">
+                <include>*Test</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
