@@ -41,6 +41,8 @@ final class Browser implements AutoCloseable {
             "-jar",
             "../../highlander-cli/target/highlander.jar");
 
+    static final boolean DRILLS = "long".equals(System.getProperty("highlander.drills"));
+
     private final ChromeDriver driver;
 
     /** Skips the test if there is no browser. */
@@ -115,6 +117,7 @@ final class Browser implements AutoCloseable {
         return await().atMost(Duration.ofSeconds(90))
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(300))
                 .ignoreExceptionsInstanceOf(WebDriverException.class);
     }
 
@@ -152,11 +155,13 @@ final class Browser implements AutoCloseable {
 
     /** Returns the violations that axe-core finds, with all its rules. */
     String violations() throws IOException {
-        try (InputStream axe = Objects.requireNonNull(Browser.class.getResourceAsStream("/axe.min.js"))) {
-            run(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
+        if (run("return typeof axe").equals("undefined")) {
+            try (InputStream axe = Objects.requireNonNull(Browser.class.getResourceAsStream("/axe.min.js"))) {
+                run(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
+            }
         }
         return run(
-                "return axe.run({preload: false}).then(found => found.violations.flatMap(rule => rule.nodes.map(at => `${rule.id} ${at.target} ${at.failureSummary}`)).join('\\n'))");
+                "return axe.run({preload: false, resultTypes: ['violations']}).then(found => found.violations.flatMap(rule => rule.nodes.map(at => `${rule.id} ${at.target} ${at.failureSummary}`)).join('\\n'))");
     }
 
     /** Returns the errors of scripts and the violations of the page's policy since the last call. */
@@ -167,11 +172,13 @@ final class Browser implements AutoCloseable {
                 .toList();
     }
 
-    /** Keeps a picture in the folder {@code target/screenshots}. */
+    /** With {@code -Pdrills}, keeps a picture in the folder {@code target/screenshots}. */
     void screenshot(String name) throws IOException {
-        Files.write(
-                Files.createDirectories(Path.of("target", "screenshots")).resolve(name + ".png"),
-                driver.getScreenshotAs(OutputType.BYTES));
+        if (DRILLS) {
+            Files.write(
+                    Files.createDirectories(Path.of("target", "screenshots")).resolve(name + ".png"),
+                    driver.getScreenshotAs(OutputType.BYTES));
+        }
     }
 
     @Override

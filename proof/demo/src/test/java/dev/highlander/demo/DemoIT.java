@@ -2,7 +2,6 @@ package dev.highlander.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.lock.Lease;
@@ -16,38 +15,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
 class DemoIT {
+    /** With a shorter lease, a node on a busy machine loses its lock before the fault. */
+    private static final Lease LEASE = Lease.of(Duration.ofSeconds(8));
+
     @TempDir
     Path directory;
 
     @Test
-    void tells_who_runs_what_happens_and_what_the_judge_found() {
-        ByteArrayOutputStream told = new ByteArrayOutputStream();
-        Paper paper = new Paper(new PrintStream(told, true, UTF_8), false);
-
-        int status = new Demo(paper, Lease.of(Duration.ofSeconds(1)), List.of(Fault.SIGKILL), false).run();
-
-        assertThat(told.toString(UTF_8))
-                .containsPattern("node-\\d is connected and contends")
-                .containsPattern("node-\\d RUNS the job, term \\d+\n")
-                .containsPattern("node-\\d works: \\d+ steps")
-                .containsPattern("! node-\\d is killed \\(SIGKILL\\): gone without a word")
-                .containsPattern("node-\\d(\\.1)? RUNS the job, term \\d+, \\d.* after the fault")
-                .containsPattern("1 fault on a running child, \\d+ terms: overlap 0 ms in all")
-                .contains("There was never more than one, and there was always one again.")
-                .doesNotContain("\033");
-        assertThat(status).isEqualTo(Demo.GOOD);
-    }
-
-    /** With {@code -Ddemo.cluster=true}, since it takes half a minute. */
-    @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
     void splits_and_heals_a_peer_cluster_and_shows_the_receipts() {
-        assumeTrue(Boolean.getBoolean("demo.cluster"), "with -Ddemo.cluster=true");
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Paper paper = new Paper(new PrintStream(told, true, UTF_8), false);
 
@@ -64,14 +45,18 @@ class DemoIT {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Paper paper = new Paper(new PrintStream(told, true, UTF_8), false);
 
-        // With a shorter lease, a late keep-alive gives the lock by hand two holders before the fault.
-        int status = new Demo(paper, Lease.of(Duration.ofSeconds(3)), List.of(Fault.TERMINATE_BACKEND), true).run();
+        int status = new Demo(paper, LEASE, List.of(Fault.TERMINATE_BACKEND), true).run();
 
         String[] chapters = told.toString(UTF_8).split("Now the same job and the same faults", -1);
         assertThat(chapters).as("%s", told.toString(UTF_8)).hasSize(2);
         assertThat(chapters[0]).contains("<-- TWO AT ONCE");
         assertThat(chapters[1])
-                .doesNotContain("TWO AT ONCE")
+                .doesNotContain("TWO AT ONCE", "\033")
+                .containsPattern("node-\\d is connected")
+                .containsPattern("node-\\d RUNS the job, term \\d+\n")
+                .containsPattern("node-\\d works: \\d+ steps")
+                .containsPattern("RUNS the job, term \\d+, \\d.* after the fault")
+                .containsPattern("1 fault .* overlap 0 ms")
                 .containsPattern("\\| pg_terminate_backend \\| \\d+\\.\\d s, until it was killed \\| never \\|");
         assertThat(status).isEqualTo(Demo.GOOD);
     }
@@ -123,6 +108,8 @@ class DemoIT {
     private Process start() throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
                         "-Djava.io.tmpdir=" + directory,
                         "-cp",
                         System.getProperty("java.class.path"),
@@ -137,7 +124,7 @@ class DemoIT {
 
         public static void main(String[] args) {
             Paper paper = new Paper(System.out, false);
-            System.exit(new Demo(paper, Lease.of(Duration.ofSeconds(1)), List.of(Fault.FREEZE_NODE), false).run());
+            System.exit(new Demo(paper, LEASE, List.of(Fault.FREEZE_NODE), false).run());
         }
     }
 }

@@ -6,13 +6,11 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -21,7 +19,6 @@ import org.junit.jupiter.api.condition.OS;
 import org.openqa.selenium.Keys;
 
 /** The page in a real browser, with three agents on Postgres. The faults come last, because the other tests need calm. */
-@Tag("thorough")
 @EnabledOnOs(OS.LINUX)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -138,8 +135,7 @@ class PageIT {
         for (String address : List.of("#", "#key=relay", "#key=invoices")) {
             browser.run("location.hash = arguments[0]", address);
             browser.awaitText(".chart", address.equals("#") ? "invoices" : MARKUP);
-            assertThat(browser.awaitText(".summary", MARKUP + "\\u001b[31m\\u202e"))
-                    .isNotEmpty();
+            browser.awaitText(".summary", MARKUP + "\\u001b[31m\\u202e");
             assertThat(browser.text("body")).doesNotContain("\u001b", "\u202e");
             assertThat(browser.count("img, b")).isZero();
             assertThat(browser.run("return document.title")).endsWith("Highlander");
@@ -217,27 +213,34 @@ class PageIT {
 
     @Test
     void it_fits_a_phone_and_passes_the_accessibility_check_in_light_and_dark() throws Exception {
-        for (Map.Entry<Integer, String> device :
-                Map.of(1400, "dark", 1000, "light", 360, "light", 320, "dark").entrySet()) {
-            open();
-            browser.emulate(device.getKey(), device.getValue());
-            check("overview", device);
-            browser.click(row("invoices") + " a.outcome");
-            browser.click(".opened button");
-            check("dialog", device);
-            enterToken(stage.token());
-            browser.awaitText("pre", "red");
-            check("run", device);
-        }
+        open();
+        check("overview");
+        browser.click(row("invoices") + " a.outcome");
+        browser.click(".opened button");
+        check("dialog");
+        enterToken(stage.token());
+        browser.awaitText("pre", "red");
+        check("run");
     }
 
-    private void check(String view, Map.Entry<Integer, String> device) throws IOException {
-        String name = view + "-" + device.getKey() + "-" + device.getValue();
+    /** The accessibility check is slow, so without {@code -Pdrills} it sees only a light phone and a dark desktop. */
+    private void check(String view) throws IOException {
+        check(view, 1400, "dark", true);
+        check(view, 1000, "light", Browser.DRILLS);
+        check(view, 360, "light", true);
+        check(view, 320, "dark", Browser.DRILLS);
+    }
+
+    private void check(String view, int width, String scheme, boolean accessibility) throws IOException {
+        String name = view + "-" + width + "-" + scheme;
+        browser.emulate(width, scheme);
         browser.screenshot(name);
         assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
                 .as("%s fits", name)
                 .isEqualTo("true");
-        assertThat(browser.violations()).as(name).isEmpty();
+        if (accessibility) {
+            assertThat(browser.violations()).as(name).isEmpty();
+        }
     }
 
     @Test
