@@ -12,7 +12,7 @@
   <artifactId>highlander-sample-cdi</artifactId>
 
   <name>Highlander sample for CDI</name>
-  <description>Tests of the sample in this build. Not published.</description>
+  <description>Compiles the sample with the checks of this build. The sample's own build runs its test. Not published.</description>
 
   <properties>
     <!-- The container brings what a bean uses of CDI. -->
@@ -33,30 +33,9 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <dependency>
-      <groupId>dev.highlander</groupId>
-      <artifactId>highlander-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <sourceDirectory>../../../samples/cdi/src/main/java</sourceDirectory>
-    <testSourceDirectory>../../../samples/cdi/src/test/java</testSourceDirectory>
-    <resources>
-      <resource>
-        <directory>../../../samples/cdi/src/main/resources</directory>
-      </resource>
-    </resources>
   </build>
 </project>

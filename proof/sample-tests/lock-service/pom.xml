@@ -12,7 +12,7 @@
   <artifactId>highlander-sample-lock-service</artifactId>
 
   <name>Highlander sample of a lock service</name>
-  <description>Tests of the sample in this build: the contract, and its jar in Java, Spring and the command line. Not published.</description>
+  <description>Tests the sample's jar in Java, Spring and the command line. Not published.</description>
 
   <properties>
     <!-- An application has a starter, and uses what comes with it. -->
@@ -100,23 +100,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>tests-of-the-sample</id>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../../../samples/lock-service/src/test/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>

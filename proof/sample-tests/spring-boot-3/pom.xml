@@ -14,11 +14,6 @@
   <name>Highlander sample for Spring Boot 3.5</name>
   <description>Tests and drills of the sample on Boot 3.5. Not published.</description>
 
-  <properties>
-    <!-- Each build tests the sample on Boot 4. On Boot 3.5, all its tests belong to the long tests. -->
-    <tests.with.tag>thorough</tests.with.tag>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <!-- As Boot has it for its applications: an older one than the parent's. -->
@@ -137,6 +132,7 @@
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- The sample's own build runs these on Boot 4. -->
             <id>tests-of-the-sample</id>
             <goals>
               <goal>add-test-source</goal>
@@ -183,13 +179,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>thorough</id>
-      <properties>
-        <tests.with.tag></tests.with.tag>
-      </properties>
-    </profile>
-  </profiles>
 </project>

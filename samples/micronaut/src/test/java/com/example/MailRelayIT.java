@@ -74,7 +74,8 @@ class MailRelayIT {
             log = Path.of("target", name + ".log");
             String java =
                     Path.of(System.getProperty("java.home"), "bin", "java").toString();
-            ProcessBuilder application = new ProcessBuilder(java, "-jar", "target/mail-relay-1.0-SNAPSHOT.jar")
+            ProcessBuilder application = new ProcessBuilder(
+                            java, "-XX:TieredStopAtLevel=1", "-jar", "target/mail-relay-1.0-SNAPSHOT.jar")
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile());
             application.environment().put("DATASOURCES_DEFAULT_URL", postgres.getJdbcUrl("postgres", "postgres"));

@@ -74,7 +74,8 @@ class MailRelayIT {
             log = Path.of("target", name + ".log");
             String java =
                     Path.of(System.getProperty("java.home"), "bin", "java").toString();
-            ProcessBuilder application = new ProcessBuilder(java, "-jar", "target/quarkus-app/quarkus-run.jar")
+            ProcessBuilder application = new ProcessBuilder(
+                            java, "-XX:TieredStopAtLevel=1", "-jar", "target/quarkus-app/quarkus-run.jar")
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile());
             application.environment().put("QUARKUS_DATASOURCE_JDBC_URL", postgres.getJdbcUrl("postgres", "postgres"));

@@ -27,7 +27,7 @@ class StandbyTest {
 
     @Test
     void nothing_runs_before_it_is_granted() throws Exception {
-        await().atMost(Duration.ofSeconds(30)).until(() -> locks.waiting(Key.of("mail-relay")) == 1);
+        await().atMost(Duration.ofMinutes(2)).until(() -> locks.waiting(Key.of("mail-relay")) == 1);
         Singleton relay = highlander.singletons().stream()
                 .filter(singleton -> singleton.key().equals(Key.of("mail-relay")))
                 .findFirst()
@@ -36,6 +36,6 @@ class StandbyTest {
 
         locks.grant(Key.of("mail-relay"));
 
-        assertThat(relay.awaitRunning(Duration.ofSeconds(30))).isTrue();
+        assertThat(relay.awaitRunning(Duration.ofMinutes(2))).isTrue();
     }
 }

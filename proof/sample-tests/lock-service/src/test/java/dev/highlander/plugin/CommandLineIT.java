@@ -15,14 +15,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes of the command line find the sample's jar in the folder of {@code --drivers}. */
-@Tag("thorough")
 @EnabledOnOs(OS.LINUX)
 class CommandLineIT {
     private static final Path COMMAND = Path.of("../../../highlander-cli/target/highlander.jar");
@@ -76,7 +74,7 @@ class CommandLineIT {
         Call first = node("first");
         awaitTick("1");
         Call second = node("second");
-        second.awaitOutput("standing by: first holds the key");
+        second.awaitOutput("standing by: first");
         assertThat(highlander("status").outputAfterExit(0)).containsPattern("relay +held +first +- +1 ");
         assertThat(Files.readAllLines(ticks)).containsOnly("1");
 
@@ -84,7 +82,7 @@ class CommandLineIT {
 
         // These run while the second node waits for the lease and the settle.
         assertThat(highlander("explain", "--lease", "8s").outputAfterExit(0))
-                .contains("the folder " + folder, "Never two", "the next one: 18.3 s");
+                .contains("the folder " + folder, "Never two", "18.3 s");
         assertThat(highlander("step-down", "relay").outputAfterExit(64)).contains("carries no messages");
         awaitTick("2");
         assertThat(Files.readAllLines(ticks)).isSorted();

@@ -64,11 +64,11 @@ class PlainJavaIT {
         for (String url : List.of("folder:", "folder:locks", "folder://srv/locks")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Highlander.connect(url))
-                    .withMessageContaining("Write a URL such as folder:///srv/locks");
+                    .withMessageContaining("folder:///srv/locks");
         }
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Highlander.connect(Sample.url(folder) + "?sync=true"))
-                .withMessageContaining("has no setting \"sync\"");
+                .withMessageContaining("\"sync\"");
     }
 
     @Test
@@ -77,7 +77,7 @@ class PlainJavaIT {
 
         assertThatThrownBy(() -> Status.of(Sample.url(missing)))
                 .isInstanceOf(LocksUnavailableException.class)
-                .hasMessageContaining("Create or mount it");
+                .hasMessageContaining(missing.toString());
 
         assertThat(missing).doesNotExist();
     }

@@ -14,7 +14,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -25,7 +24,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** A Spring Boot application finds the sample's jar by {@code highlander.url} alone. */
-@Tag("thorough")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the URLs have Unix paths")
 class SpringIT {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();

@@ -1,6 +1,7 @@
 package dev.highlander.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.Ports;
 import java.io.File;
@@ -11,12 +12,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** An instance of the sample in a process of its own. */
 final class Instance implements AutoCloseable {
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
     private final String name;
     private final int port;
     private final Process process;
@@ -30,11 +35,6 @@ final class Instance implements AutoCloseable {
         this.log = log;
     }
 
-    static Instance start(String name, String databaseUrl) throws IOException {
-        return start(SampleApplication.class, name, databaseUrl);
-    }
-
-    /** Another application, with settings of its own. */
     static Instance start(Class<?> application, String name, String databaseUrl, String... settings)
             throws IOException {
         return start(System.getProperty("java.class.path"), application, name, databaseUrl, settings);
@@ -62,12 +62,9 @@ final class Instance implements AutoCloseable {
         int port = Ports.take();
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto", "-Xmx160m"));
+        words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=128m", "-Xmx160m"));
         words.addAll(List.of("-cp", classPath, application.getName()));
-        words.addAll(List.of(
-                "--highlander.node=" + name,
-                "--highlander.lease=5s", // the shortest that leaves time to halt in
-                "--server.port=" + port));
+        words.addAll(List.of("--highlander.node=" + name, "--highlander.lease=8s", "--server.port=" + port));
         words.addAll(List.of(settings));
         Path log = Files.createDirectories(Path.of("target", "drills")).resolve(name + ".out");
         ProcessBuilder builder =
@@ -85,27 +82,22 @@ final class Instance implements AutoCloseable {
         return ending;
     }
 
-    /** A page of it. */
-    URI page(String path) {
-        return URI.create("http://127.0.0.1:" + port + path);
-    }
-
-    /** What is answered to a request, its status first; nothing while nobody listens. */
-    String http(String method, String path, String body) throws InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(page(path))
+    /** Returns the status of the answer, a blank, and its body. */
+    String http(String method, String path, String body) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        try {
-            HttpResponse<String> answer =
-                    HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-            return answer.statusCode() + " " + answer.body();
-        } catch (IOException e) {
-            assertThat(process.isAlive())
-                    .as(name + " runs, see target/drills/" + name + ".out")
-                    .isTrue();
-            return "";
-        }
+        HttpResponse<String> answer = CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
+        return answer.statusCode() + " " + answer.body();
+    }
+
+    void awaitHealthy() {
+        await().atMost(Duration.ofMinutes(10))
+                .pollInterval(Duration.ofMillis(500))
+                .failFast(name + " has ended, see " + log, () -> !process.isAlive())
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> http("GET", "/actuator/health", "").startsWith("200 "));
     }
 
     /** What it has written. */

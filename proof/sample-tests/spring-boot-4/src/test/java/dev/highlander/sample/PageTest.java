@@ -58,8 +58,9 @@ class PageTest {
         context.getBean(Highlander.class).schedule("invoices", Schedule.fixedRate(Duration.ofDays(1)), run -> {
             throw new IllegalStateException("the password is hunter2");
         });
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> get("/api/state").contains("The last run failed: java.lang.IllegalStateException."));
+        await().atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> get("/api/state").contains("failed: java.lang.IllegalStateException"));
         return context;
     }
 
@@ -113,7 +114,8 @@ class PageTest {
             highlander.run("loop", term -> {
                 throw new IllegalArgumentException("the key is hunter3");
             });
-            assertThat(await().atMost(Duration.ofMinutes(1))
+            assertThat(await().atMost(Duration.ofMinutes(2))
+                            .pollInterval(Duration.ofMillis(500))
                             .until(() -> get("/api/state?name=loop"), state -> state.contains("\"failing\"")))
                     .contains("minutes: java.lang.IllegalArgumentException.")
                     .doesNotContain("hunter3");

@@ -2,162 +2,168 @@ package dev.highlander.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.PostgresServer;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.SpringBootVersion;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Two instances of the sample on a real Postgres: one is killed, one is drained, and the table of what was sent shows who
- * was at work. The server numbers the rows, so a row under a smaller token than an earlier row's is a second copy.
+ * Two instances of the sample run on a real Postgres. The holder of the relay is drained, and the next holder is killed. Meanwhile
+ * both instances get requests that only the relay can answer.
  */
-@Timeout(value = 30, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
-@Tag("thorough")
+@Timeout(value = 60, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
 class RollingDeployIT {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final int ROUNDS = LONG ? 20 : 1;
+    /** The lines of Boot differ in how they shut down, but not in how they are killed. */
+    private static final boolean KILLS = LONG || !SpringBootVersion.getVersion().startsWith("3.");
+
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    private static final AtomicInteger SEQUENCE = new AtomicInteger();
-
     private final PostgresServer server = PostgresServer.shared(18);
-    private final String database = server.newDatabase();
+    private final String url = server.url(server.newDatabase());
+    private final JdbcTemplate database = new JdbcTemplate(new DriverManagerDataSource(url));
+    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Instance> instances = new ArrayList<>();
+    /** The node that runs the relay, as each instance has last said. */
+    private final Map<Instance, String> holders = new ConcurrentHashMap<>();
 
-    @BeforeEach
-    void table() throws SQLException {
-        execute("create table sent (id bigserial primary key, node varchar(63) not null, token bigint not null)");
+    private volatile boolean calling;
+
+    private interface Fault {
+        void strike(Instance holder) throws InterruptedException;
     }
 
     @AfterEach
     void end() {
+        threads.shutdownNow();
         instances.forEach(Instance::close);
     }
 
     @Test
-    void one_of_two_instances_works_and_the_other_takes_over_when_it_is_killed_or_drained() throws Exception {
-        assumeTrue(LONG || !SpringBootVersion.getVersion().startsWith("3."), "on Boot 3 with -Pdrills");
-        start();
-        start();
-        for (int round = 0; round < ROUNDS; round++) {
-            Instance killed = awaitWork();
-            killed.kill();
-            instances.remove(killed);
-            assertThat(awaitWork()).isNotSameAs(killed);
+    void the_standby_takes_over_and_no_get_is_lost_when_the_holder_is_drained_or_killed() throws Exception {
+        assertThat(start().http("POST", "/actuator/highlander/mail-relay", "{\"standAside\":\"30s\"}"))
+                .as("the endpoint is read-only by default")
+                .startsWith("405 ");
 
-            Instance next = start();
-            awaitAnswer(next, "/actuator/health", "\"status\":\"UP\"");
-            Instance drained = awaitHolder();
-            assertThat(next.http("POST", "/actuator/highlander/mail-relay", "{\"standAside\":\"30s\"}"))
-                    .startsWith("405 "); // not unless it is given to somebody
-            drained.drain();
-            instances.remove(drained);
-            assertThat(drained.log())
+        for (int round = 0; round < ROUNDS; round++) {
+            assertThat(replaceHolder(Instance::drain).log())
                     .as("what is logged while the JVM ends")
                     .contains("mail-relay: stopping", "mail-relay: stopped");
-            assertThat(awaitWork()).isNotSameAs(drained);
-            if (round + 1 < ROUNDS) {
-                start();
+            if (KILLS) {
+                replaceHolder(Instance::kill);
             }
         }
-        assertThat(nodesInOrder()).hasSizeGreaterThanOrEqualTo(2 * ROUNDS + 1);
-        assertThat(rowsUnderASmallerTokenThanAnEarlierOne()).isZero();
+
+        assertThat(database.queryForList("select distinct token from sent"))
+                .hasSizeGreaterThanOrEqualTo(instances.size());
+        // The server numbers the rows, so a row with a smaller token than an earlier row comes from a second copy.
+        assertThat(database.queryForList(
+                        "select * from (select *, max(token) over (order by id) as greatest from sent) as rows"
+                                + " where token < greatest"))
+                .isEmpty();
     }
 
-    private Instance start() throws Exception {
-        Instance instance = Instance.start("sample-" + SEQUENCE.incrementAndGet(), server.url(database));
+    private Instance start() throws IOException {
+        Instance instance = Instance.start(
+                SampleApplication.class,
+                "sample-" + (instances.size() + 1),
+                url,
+                "--highlander.call-patience=" + PATIENCE.toSeconds() + "s");
         instances.add(instance);
+        instance.awaitHealthy();
         return instance;
     }
 
-    /** The instance that has sent something since now. */
-    private Instance awaitWork() throws SQLException {
-        long before = number("select coalesce(max(id), 0) from sent");
-        List<Instance> found = new ArrayList<>();
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> {
-            String node = text("select node from sent where id > " + before + " order by id desc limit 1");
-            instances.stream().filter(instance -> instance.name().equals(node)).forEach(found::add);
-            return !found.isEmpty();
-        });
-        return found.get(0);
+    private List<Instance> up() {
+        return instances.stream().filter(instance -> !instance.isEnding()).toList();
     }
 
-    /** The instance of which another one says that it holds the key. */
-    private Instance awaitHolder() {
-        List<Instance> found = new ArrayList<>();
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(200)).until(() -> {
-            for (Instance asked : List.copyOf(instances)) {
-                String said = asked.http("GET", "/actuator/highlander/mail-relay", "");
-                instances.stream()
-                        .filter(instance -> said.contains(instance.name() + " holds the key."))
-                        .forEach(found::add);
+    /** Starts a standby, strikes the holder, and waits until the standby works. Returns the former holder. */
+    private Instance replaceHolder(Fault fault) throws Exception {
+        start();
+        calling = true;
+        List<Future<?>> callers = new ArrayList<>();
+        for (Instance asked : up()) {
+            callers.add(threads.submit(() -> {
+                keepCalling(asked);
+                return null;
+            }));
+        }
+        Instance holder = awaitHolder(callers);
+
+        fault.strike(holder);
+
+        awaitHolder(callers);
+        calling = false;
+        for (Future<?> caller : callers) {
+            caller.get();
+        }
+        return holder;
+    }
+
+    private void keepCalling(Instance asked) throws InterruptedException {
+        try {
+            while (calling) {
+                String answer = asked.http("GET", "/sent", "");
+                assertThat(answer).as(asked.name()).startsWith("200 ");
+                holders.put(asked, answer.split(" ", 3)[1]);
+                Thread.sleep(10); // leaves the processor to the instances
             }
-            return !found.isEmpty();
-        });
-        return found.get(0);
-    }
-
-    private static void awaitAnswer(Instance instance, String path, String part) {
-        await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(200))
-                .until(() -> instance.http("GET", path, "").contains(part));
-    }
-
-    private List<String> nodesInOrder() throws SQLException {
-        List<String> nodes = new ArrayList<>();
-        query("select node from sent group by node, token order by min(id)", row -> nodes.add(row.getString(1)));
-        return nodes;
-    }
-
-    private long rowsUnderASmallerTokenThanAnEarlierOne() throws SQLException {
-        return number("select count(*) from (select token, max(token) over (order by id) as greatest from sent) as rows"
-                + " where token < greatest");
-    }
-
-    private long number(String sql) throws SQLException {
-        List<Long> found = new ArrayList<>();
-        query(sql, row -> found.add(row.getLong(1)));
-        return found.get(0);
-    }
-
-    private String text(String sql) throws SQLException {
-        List<String> found = new ArrayList<>();
-        query(sql, row -> found.add(row.getString(1)));
-        return found.isEmpty() ? "" : found.get(0);
-    }
-
-    private interface Row {
-        void read(ResultSet row) throws SQLException;
-    }
-
-    private void query(String sql, Row each) throws SQLException {
-        try (Connection connection = server.connect(database);
-                Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            while (rows.next()) {
-                each.read(rows);
-            }
+        } catch (IOException e) {
+            assertThat(asked.isEnding()).as("%s: %s", asked.name(), e).isTrue();
         }
     }
 
-    private void execute(String sql) throws SQLException {
-        try (Connection connection = server.connect(database);
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
+    /** Waits until all instances name the same holder, and that holder has sent the latest mail. */
+    private Instance awaitHolder(List<Future<?>> callers) {
+        holders.clear();
+        return await().atMost(PATIENCE)
+                .until(() -> agreedHolder(callers), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private Optional<Instance> agreedHolder(List<Future<?>> callers) throws Exception {
+        for (Future<?> caller : callers) {
+            if (caller.isDone()) {
+                caller.get(); // throws if a call was lost
+            }
         }
+        for (Instance instance : up()) {
+            if (allName(instance.name()) && latestSender().contains(instance.name())) {
+                return Optional.of(instance);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean allName(String holder) throws IOException, InterruptedException {
+        String json = "\"holder\":{\"node\":\"" + holder + "\"";
+        for (Instance asked : up()) {
+            if (!holder.equals(holders.get(asked))
+                    || !asked.http("GET", "/actuator/highlander/mail-relay", "").contains(json)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<?> latestSender() {
+        return database.queryForList("select node from sent order by id desc limit 1", String.class);
     }
 }

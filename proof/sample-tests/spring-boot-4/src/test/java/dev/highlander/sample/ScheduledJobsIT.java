@@ -19,19 +19,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootVersion;
+import org.springframework.util.StringUtils;
 
 /**
  * Instances with five scheduled jobs on a real Postgres. The one that runs them is killed, frozen and drained in turn, or
  * restarted by devtools. The table of runs shows whether a job ran twice at once, or twice for one tick.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
-@Tag("thorough")
 class ScheduledJobsIT {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final int ROUNDS = LONG ? 20 : 1;
@@ -44,6 +44,11 @@ class ScheduledJobsIT {
     private final PostgresServer server = PostgresServer.shared(18);
     private final String database = server.newDatabase();
     private final List<Instance> instances = new ArrayList<>();
+
+    @BeforeAll
+    static void onBoot3OnlyWithDrills() {
+        assumeTrue(LONG || !SpringBootVersion.getVersion().startsWith("3."), "on Boot 3 with -Pdrills");
+    }
 
     @BeforeEach
     void table() throws SQLException {
@@ -62,7 +67,6 @@ class ScheduledJobsIT {
 
     @Test
     void no_job_runs_twice_at_once_and_no_tick_twice_while_instances_are_killed_frozen_and_drained() throws Exception {
-        assumeTrue(LONG || !SpringBootVersion.getVersion().startsWith("3."), "on Boot 3 with -Pdrills");
         Instance[] holders = {start()};
         awaitAllJobs("0", holders);
         for (int round = 0; round < ROUNDS; round++) {
@@ -83,7 +87,7 @@ class ScheduledJobsIT {
                     .containsPattern("catchUp.* runs late for its tick of ");
             frozen.thaw(); // it halts if it was frozen in a run that does not end at once
             Instance last = start();
-            awaitAnswer(last);
+            await().atMost(PATIENCE).until(() -> last.log().contains("Started FiveJobs"));
             latest = latestRun();
             drained.drain();
             holders = new Instance[] {frozen, last};
@@ -132,15 +136,10 @@ class ScheduledJobsIT {
 
     private Instance start() throws Exception {
         String name = "jobs-" + (instances.size() + 1);
-        Instance instance = Instance.start(FiveJobs.class, name, server.url(database), SETTINGS);
+        String[] settings = StringUtils.addStringToArray(SETTINGS, "--spring.main.web-application-type=none");
+        Instance instance = Instance.start(FiveJobs.class, name, server.url(database), settings);
         instances.add(instance);
         return instance;
-    }
-
-    private static void awaitAnswer(Instance instance) {
-        await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(200))
-                .until(() -> instance.http("GET", "/actuator/health", "").startsWith("200"));
     }
 
     private String latestRun() throws SQLException {
@@ -151,7 +150,7 @@ class ScheduledJobsIT {
     private void awaitAllJobs(String latest, Instance... any) {
         String names = Stream.of(any).map(each -> "'" + each.name() + "'").collect(Collectors.joining(", "));
         await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(100))
+                .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(
                         () -> assertThat(rows("select distinct job from ran a where ended is not null and node in ("
                                         + names

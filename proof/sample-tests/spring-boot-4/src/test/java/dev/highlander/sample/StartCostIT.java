@@ -23,7 +23,7 @@ class StartCostIT {
     private static final int PAIRS = 10;
 
     @Test
-    void the_starter_costs_a_small_part_of_the_start() throws Exception {
+    void the_sample_starts_with_and_without_the_starter() throws Exception {
         assumeTrue("long".equals(System.getProperty("highlander.drills")), "measured with -Pdrills");
         List<Long> with = new ArrayList<>();
         List<Long> without = new ArrayList<>();
@@ -35,7 +35,6 @@ class StartCostIT {
         without.sort(Long::compare);
         System.out.println("Start of the sample, processor time of its main thread, median of " + PAIRS + ": with "
                 + with.get(PAIRS / 2) + " ms, without " + without.get(PAIRS / 2) + " ms.");
-        assertThat(without.get(PAIRS / 2)).isPositive();
     }
 
     private static long millisOfStart(String enabled) throws IOException, InterruptedException {

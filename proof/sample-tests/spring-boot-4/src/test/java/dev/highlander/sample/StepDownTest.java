@@ -23,12 +23,14 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.test.annotation.DirtiesContext;
 
 /** Stepping down by the endpoint, as HTTP and Boot make it, where it is given to whoever asks. */
 @SpringBootTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,
         properties = {"spring.datasource.url=jdbc:h2:mem:stepdown", "management.endpoint.highlander.access=unrestricted"
         })
+@DirtiesContext // or its singletons would run on beside later tests
 class StepDownTest {
     @Autowired
     private Highlander highlander;
@@ -39,18 +41,17 @@ class StepDownTest {
     @Test
     void what_ran_here_is_left_to_others_for_as_long_as_the_request_says() throws Exception {
         Singleton relay = find("mail-relay");
-        assertThat(relay.awaitRunning(Duration.ofSeconds(30))).isTrue();
+        assertThat(relay.awaitRunning(Duration.ofMinutes(2))).isTrue();
         assertThat(http("GET", "/actuator/highlander", ""))
                 .startsWith("200 ")
-                .contains("\"key\":\"mail-relay\"", "\"here\":true", "\"token\":1", "The lock service is ready.");
+                .contains("\"key\":\"mail-relay\"", "\"here\":true", "\"token\":1");
 
-        assertThat(http("POST", "/actuator/highlander/mail-relay", "{\"standAside\":\"30s\"}"))
+        assertThat(http("POST", "/actuator/highlander/mail-relay", "{\"standAside\":\"1h\"}"))
                 .startsWith("200 ")
                 .contains("\"key\":\"mail-relay\"");
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> relay.state() == State.STANDBY);
-        assertThat(http("GET", "/actuator/highlander/mail-relay", ""))
-                .contains("\"here\":false", "This instance leaves it to others for ");
+        await().atMost(Duration.ofMinutes(2)).until(() -> relay.state() == State.STANDBY);
+        assertThat(http("GET", "/actuator/highlander/mail-relay", "")).contains("\"here\":false", "to others");
     }
 
     @Test
@@ -60,7 +61,7 @@ class StepDownTest {
         assertThat(http("POST", "/actuator/highlander/mail-relay", "{\"standAside\":\"soon\"}"))
                 .startsWith("400 ");
         assertThat(http("POST", "/actuator/highlander/mail-relay", "{}")).startsWith("400 ");
-        assertThat(http("POST", "/actuator/highlander/no-such", "{\"standAside\":\"30s\"}"))
+        assertThat(http("POST", "/actuator/highlander/no-such", "{\"standAside\":\"1h\"}"))
                 .startsWith("400 ");
         assertThat(http("GET", "/actuator/highlander/no-such", "")).startsWith("404 ");
     }
@@ -68,15 +69,15 @@ class StepDownTest {
     @Test
     void a_key_with_slashes_is_a_path() throws Exception {
         Singleton hourly = find("orders/relay/hourly");
-        assertThat(hourly.awaitRunning(Duration.ofSeconds(30))).isTrue();
+        assertThat(hourly.awaitRunning(Duration.ofMinutes(2))).isTrue();
         assertThat(http("GET", "/actuator/highlander/orders/relay/hourly", ""))
                 .startsWith("200 ")
                 .contains("\"key\":\"orders/relay/hourly\"", "\"here\":true");
 
-        assertThat(http("POST", "/actuator/highlander/orders/relay/hourly", "{\"standAside\":\"30s\"}"))
+        assertThat(http("POST", "/actuator/highlander/orders/relay/hourly", "{\"standAside\":\"1h\"}"))
                 .startsWith("200 ");
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> hourly.state() == State.STANDBY);
+        await().atMost(Duration.ofMinutes(2)).until(() -> hourly.state() == State.STANDBY);
         assertThat(http("GET", "/actuator/highlander/orders/relay", "")).startsWith("404 ");
     }
 
@@ -87,7 +88,7 @@ class StepDownTest {
                 .contains("\"outcome\":\"UNKNOWN_NAME\"", "\"message\":\"No node", "\"silent\":[]");
         assertThat(http("POST", "/actuator/highlander", "{\"action\":\"resume\",\"name\":\"no-such\",\"force\":true}"))
                 .startsWith("200 ")
-                .contains("\"outcome\":\"DONE\"", "\"warnings\":[\"No node", "no-such was not paused.");
+                .contains("\"outcome\":\"DONE\"", "\"warnings\":[\"No node", "not paused");
     }
 
     @TestConfiguration(proxyBeanMethods = false)

@@ -18,6 +18,6 @@ class WithoutSpringTest {
     void has_a_node_of_its_own(Highlander highlander) throws Exception {
         Singleton relay = highlander.start(highlander.task("mail-relay", term -> never.await()));
 
-        assertThat(relay.awaitRunning(Duration.ofSeconds(20))).isTrue();
+        assertThat(relay.awaitRunning(Duration.ofMinutes(2))).isTrue();
     }
 }

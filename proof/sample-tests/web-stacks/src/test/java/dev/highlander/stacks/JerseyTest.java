@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -12,9 +11,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.web.SecurityFilterChain;
 
-/** On Jersey, another site could send requests as a POST with a query and without a content type. */
-@Tag("thorough")
-class ForeignPostOnJerseyTest {
+/** The endpoint and the page on Jersey, with Spring Security. */
+class JerseyTest {
     private static final List<String> WRITES = List.of(
             "/a?standAside=1ms",
             "/a/b?standAside=1ms",
@@ -34,6 +32,7 @@ class ForeignPostOnJerseyTest {
         }
     }
 
+    /** Another site can send a POST with a query and without a content type, and Jersey would accept it. */
     @Test
     void only_scripts_and_the_page_may_post() throws Exception {
         check();
@@ -42,6 +41,15 @@ class ForeignPostOnJerseyTest {
     @Test
     void the_same_holds_on_a_management_port() throws Exception {
         check("management.server.port=0", "management.server.address=127.0.0.1");
+    }
+
+    /** The page asked for unrestricted access to the endpoint, although that was set. */
+    @Test
+    void the_hint_names_the_limit_for_all_endpoints() throws Exception {
+        String limit = "management.endpoints.access.max-permitted";
+        try (Server server = new Server(Application.class, locks, limit + "=read-only")) {
+            assertThat(server.get("/page/api/state").body()).contains("\"control\":\"off\"", limit);
+        }
     }
 
     private void check(String... properties) throws Exception {

@@ -3,7 +3,6 @@ package dev.highlander.stacks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -11,9 +10,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 
-/** On WebFlux, the endpoint took the path {@code a/b} for {@code a/a/b}. */
-@Tag("thorough")
-class NotFoundOnWebFluxTest {
+/** The endpoint and the page on WebFlux, where the path {@code a/b} was once taken for {@code a/a/b}. */
+class WebFluxTest {
     @EnableAutoConfiguration
     static class Application {
         @Bean
