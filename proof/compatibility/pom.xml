@@ -20,7 +20,14 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before that of Boot, which is another. -->
+      <!-- These two come first, because Boot has older versions. -->
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
@@ -165,7 +172,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- The build of the released version finds its plugins and libraries there. -->
+            <!-- The builds of releases find their libraries there, and are kept there. -->
             <highlander.repository>${settings.localRepository}</highlander.repository>
           </systemPropertyVariables>
         </configuration>

@@ -1,6 +1,5 @@
 /**
- * The interface for lock services, and the parts that they share. <b>This package is not stable yet</b>: a minor version may change
- * it. Programs that only use a lock service do not need it.
+ * The interface for lock services, and the parts that they share. Programs that only use a lock service do not need it.
  *
  * <p>A lock service consists of
  *

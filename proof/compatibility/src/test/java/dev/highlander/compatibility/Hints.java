@@ -2,7 +2,6 @@ package dev.highlander.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.Compliance;
 import dev.highlander.Request;
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
@@ -18,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 
 /** The same texts and notes for each lock service, so that a test can see how the service stores them. */
 final class Hints implements AutoCloseable {
@@ -63,15 +63,18 @@ final class Hints implements AutoCloseable {
     }
 
     /** Drains a node and pauses a key, which makes a note each. */
-    void keepNotes() throws InterruptedException {
+    void keepNotes() {
         keep(Request.drain("web-1"));
         keep(Request.pause("mail relay"));
     }
 
-    private void keep(Request request) throws InterruptedException {
-        Compliance done = new Requester(locks.messages().orElseThrow(), locks.notes(), "anna", "", Duration.ZERO)
-                .comply(request.force(), Optional.empty());
-        assertThat(done.lasting()).as("the lock service keeps notes").isTrue();
+    private void keep(Request request) {
+        Requester anna = new Requester(locks.messages().orElseThrow(), locks.notes(), "anna", "", Duration.ZERO);
+        Awaitility.await("the lock service keeps a note")
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                .ignoreExceptions() // while the node connects again after a pause
+                .until(() -> anna.comply(request.force(), Optional.empty()).lasting());
     }
 
     /** Gives the notes of {@link #keepNotes} a fixed time, and removes their stamps, which 0.2.0 ignores. */

@@ -9,6 +9,7 @@ import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.redis.RedisLocks;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.test.AutoConfigureFakeLocks;
+import dev.highlander.store.spi.Store;
 import dev.highlander.testkit.FakeLocks;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class PromisedApiTest {
     @Test
-    void applications_of_earlier_versions_still_compile_and_run() throws Exception {
+    void applications_and_lock_services_of_earlier_versions_still_compile_and_run() throws Exception {
         Promises.in("api.txt")
                 .areExactly(PublicApi.of(List.of(
                         Highlander.class,
@@ -27,6 +28,7 @@ class PromisedApiTest {
                         ClusterLocks.class,
                         KubernetesLocks.class,
                         RedisLocks.class,
+                        Store.class,
                         HighlanderMetrics.class,
                         FakeLocks.class,
                         ClusterSingleton.class,

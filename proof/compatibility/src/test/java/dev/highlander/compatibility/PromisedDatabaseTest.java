@@ -2,6 +2,7 @@ package dev.highlander.compatibility;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.Term;
 import dev.highlander.WhenStuck;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -15,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -72,11 +74,13 @@ class PromisedDatabaseTest {
             Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
             try (Singleton relay = highlander.start(
                     Key.of("mail-relay"), highlander.task("relay", term -> new CountDownLatch(1).await()))) {
-                do {
+                Optional<Term> term;
+                do { // a pause of the machine can end the term
                     relay.awaitRunning(PATIENCE);
-                } while (!isShownAsRunning(url));
-                lines.addAll(database.query("select application_name, mode, classid, objid, objsubid from pg_locks"
-                        + " join pg_stat_activity using (pid) where locktype = 'advisory'"));
+                    term = relay.term();
+                    lines.addAll(database.query("select application_name, mode, classid, objid, objsubid from pg_locks"
+                            + " join pg_stat_activity using (pid) where locktype = 'advisory'"));
+                } while (!isShownAsRunning(url) || term.filter(Term::isHeld).isEmpty());
             }
         }
         database.execute("select pg_notify('" + CHANNEL + "', 'end of test')");

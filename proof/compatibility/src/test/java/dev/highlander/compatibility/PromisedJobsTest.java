@@ -1,9 +1,11 @@
 package dev.highlander.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
+import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.jdbc.JdbcLocks;
@@ -13,6 +15,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.spi.OutputStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The record of a job: its text, which nodes also send to each other, and its place in each store. Never change the samples. */
+/** The record and the output of a job: their formats, and their places in each store. Never change the samples. */
 @Execution(ExecutionMode.CONCURRENT)
 class PromisedJobsTest {
     private static final Key KEY = Key.of("caf\u00e9 relay");
@@ -71,6 +74,38 @@ class PromisedJobsTest {
         }
         assertThat(lines).hasSize(3);
         Promises.in("job-places.txt").areExactly(lines);
+    }
+
+    @Test
+    void versions_read_each_others_output() throws Exception {
+        try (Database database = new Database();
+                Locks postgres =
+                        PostgresLocks.builder().url(database.url()).jobRecords().connect();
+                Locks tables = JdbcLocks.builder().url(database.url()).connect()) {
+            Stream.of(postgres, tables).forEach(PromisedJobsTest::storeOutput);
+
+            List<String> lines = database.tables();
+            lines.removeIf(line -> !line.startsWith("highlander_outputs "));
+            lines.addAll(database.rows("highlander_outputs", Map.of("retained", TICK.toString())));
+            lines.addAll(database.rows("highlander_output", Map.of("retained_ms", "" + TICK.toEpochMilli())));
+            Promises.in("job-output.txt").areExactly(lines);
+        }
+    }
+
+    private static void storeOutput(Locks locks) {
+        LastOutput output = new LastOutput("node a", 7, TICK, TICK.plusSeconds(9), "a line\n".getBytes(UTF_8));
+        Optional<LastOutput> read = Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptions() // until the node has connected
+                .until(
+                        () -> {
+                            OutputStore store =
+                                    OutputStore.beside(locks.jobRecords()).orElseThrow();
+                            var unused = store.replace(KEY, "", "a-version", output.encoded());
+                            return LastOutput.read(store, KEY);
+                        },
+                        Optional::isPresent);
+        assertThat(read.orElseThrow().encoded()).isEqualTo(output.encoded());
     }
 
     private static void store(Locks locks) {

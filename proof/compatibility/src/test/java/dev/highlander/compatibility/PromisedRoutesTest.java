@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,8 +16,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -24,7 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** The routes of {@code highlander run --http}, with the fields and metrics that they answer while the command runs. */
+/** The routes of {@code --http}, with the fields and metrics that they answer. */
 @DisabledOnOs(OS.WINDOWS)
 @Execution(ExecutionMode.CONCURRENT)
 class PromisedRoutesTest {
@@ -34,7 +37,7 @@ class PromisedRoutesTest {
 
     @Test
     void probes_and_scrapers_get_the_same_answers(@TempDir Path directory) throws Exception {
-        Process node = start(directory);
+        Process node = start("run", directory, "--key", "relay", "--", "cat");
         try {
             await().atMost(Duration.ofMinutes(2))
                     .ignoreExceptions() // until it listens
@@ -56,15 +59,49 @@ class PromisedRoutesTest {
         Promises.in("routes.txt").areExactly(lines);
     }
 
-    private Process start(Path directory) throws Exception {
+    @Test
+    @Tag("thorough")
+    @EnabledOnOs(OS.LINUX)
+    void an_agent_gives_the_same_answers(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("jobs.yaml"),
+                "jobs: {report: {command: date, schedule: '@yearly', user: " + System.getProperty("user.name") + "}}");
+        Process agent = start(
+                "agent",
+                directory.resolve("locks"),
+                "--output-directory",
+                directory.resolve("output").toString(),
+                file.toString());
+        try {
+            JsonNode job = await().atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions() // until it listens
+                    .until(
+                            () -> new ObjectMapper()
+                                    .readTree(get("/state").body())
+                                    .at("/jobs/0"),
+                            first -> first.hasNonNull("token") && first.has("schedule"));
+            fields("GET /state has jobs[].", job);
+            for (String route : List.of("/health", "/ready", "/state", "/metrics")) {
+                add("GET " + route, get(route));
+            }
+        } finally {
+            agent.destroy();
+            agent.waitFor();
+        }
+        lines.removeIf(
+                line -> line.startsWith("GET /metrics has ") && !line.contains("highlander_agent_")); // in metrics.txt
+        Promises.in("agent-routes.txt").areExactly(lines);
+    }
+
+    private Process start(String command, Path directory, String... more) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> words = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.highlander.cli.Main"));
-        words.addAll(List.of("run", "--key", "relay", "--local", "--directory", directory.toString()));
-        words.addAll(List.of("--http", address, "--", "cat"));
+        words.addAll(List.of(command, "--local", "--directory", directory.toString(), "--http", address));
+        words.addAll(List.of(more));
         ProcessBuilder builder = new ProcessBuilder(words)
                 .redirectErrorStream(true)
-                .redirectOutput(Path.of("target", "routes.log").toFile());
+                .redirectOutput(Path.of("target", command + "-routes.log").toFile());
         builder.environment().keySet().removeIf(variable -> variable.startsWith("HIGHLANDER_"));
         return builder.start();
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.Term;
 import dev.highlander.WhenStuck;
+import dev.highlander.embedded.Ports;
 import dev.highlander.jdbc.JdbcDirectory;
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.JdbcSchema;
@@ -17,11 +19,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -40,8 +44,8 @@ class PromisedTablesTest {
     void each_database_keeps_its_tables() throws Exception {
         List<String> lines = new ArrayList<>();
         for (String database : JdbcSchema.databases()) {
-            for (String statement :
-                    JdbcSchema.sql(database).replaceAll("--.*", "").split(";", -1)) {
+            String schema = JdbcSchema.sql(database) + JdbcSchema.jobOutput(database);
+            for (String statement : schema.replaceAll("--.*", "").split(";", -1)) {
                 describe(statement.strip()).forEach(line -> lines.add(database + " " + line));
             }
         }
@@ -76,15 +80,18 @@ class PromisedTablesTest {
             Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
             try (Singleton relay =
                     highlander.start(KEY, highlander.task("relay", term -> new CountDownLatch(1).await()))) {
+                Optional<Term> term;
                 do {
                     relay.awaitRunning(Duration.ofMinutes(2));
+                    term = relay.term();
                     hints.send(Hints.TEXT);
                     lines.clear();
                     lines.addAll(database.rows("highlander_message", Map.of("sender", RUN, "number_sent", "7")));
                     lines.removeIf(row -> !row.contains(Hints.TEXT));
                     lines.addAll(database.rows("highlander_node", Map.of("run_id", RUN, "beat", "7", "freed", "0")));
-                } while (lines.size() < 2); // a pause of the machine can cost the node its row
-                lines.addAll(database.rows("highlander_key", Map.of("holder", RUN, "token", "7")));
+                    lines.addAll(database.rows("highlander_key", Map.of("holder", RUN, "token", "7")));
+                } while (lines.size() < 3
+                        || term.filter(Term::isHeld).isEmpty()); // a pause of the machine can cost the node its rows
                 lines.addAll(database.rows("highlander_server", Map.of("settled", "20261218050000000001")));
                 database.rows("highlander_note", Map.of()).forEach(row -> lines.add(Hints.withFixedTime(row)));
             }
@@ -111,6 +118,29 @@ class PromisedTablesTest {
 
                 hints.assertTextArrives();
             }
+        }
+    }
+
+    @Test
+    void earlier_nodes_find_where_the_holder_listens() throws Exception {
+        try (Database database = withTables();
+                JdbcLocks locks = JdbcLocks.builder()
+                        .url(database.url())
+                        .lease(LEASE)
+                        .listen("127.0.0.1:" + Ports.take())
+                        .connect();
+                Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT)) {
+            highlander.start(KEY, highlander.task("relay", term -> new CountDownLatch(1).await()));
+
+            List<String> rows = Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .dontCatchUncaughtExceptions()
+                    .until(
+                            () -> database.rows("highlander_announcement", Map.of("holder", RUN, "token", "7")),
+                            all -> !all.isEmpty());
+
+            Promises.in("sql-announcements.txt")
+                    .areExactly(List.of(rows.get(0).replaceFirst("'[0-9a-f]{32}(\\W.*):\\d+", "'PROCESS$1:PORT")));
         }
     }
 

@@ -49,9 +49,8 @@ final class PublicApi {
         }
     }
 
-    /** The interface for lock services is not stable yet, and internal packages are free to change. */
     private static boolean isPromised(String packageName) {
-        return !packageName.matches(".*\\.(spi|internal)(\\..*)?");
+        return !packageName.matches(".*\\.internal(\\..*)?");
     }
 
     /** A module without a descriptor exports all its packages. */

@@ -1,4 +1,4 @@
-/** Implement {@link Store}, and extend {@link StoreService}. This package is not stable yet: a minor version may change it. */
+/** Implement {@link Store}, and extend {@link StoreService}. */
 @NullMarked
 package dev.highlander.store.spi;
 
