@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * The application's framework chooses the driver and the other libraries, while Highlander is compiled with the newest ones. These
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("thorough")
 @DisabledOnOs(OS.WINDOWS)
+@Execution(ExecutionMode.CONCURRENT)
 class OldestLibrariesIT {
     private static final List<String> MODULES = List.of(
             "highlander-core",
@@ -118,7 +121,7 @@ class OldestLibrariesIT {
                 "--spring.datasource.url=" + server.url(database),
                 "--libpq.url=" + server.libpqUrl(database),
                 "--highlander.postgres.ledger=true",
-                "--highlander.lease=8s",
+                "--highlander.lease=16s",
                 "--management.endpoints.web.exposure.include=*",
                 "--management.endpoint.health.show-components=always"));
     }

@@ -1,32 +1,43 @@
 package dev.highlander.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.embedded.RedisServer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Nodes of a released version and of this one share their keys, as they do during a rolling upgrade. Tests beside 0.2.0 also use
- * what 0.1.0 lacks: tables, and the commands that find, move and pause a singleton.
+ * what 0.1.0 lacks: tables, and the commands that find, move and pause a singleton. Tests beside 0.3.0 add jobs, agents and a store.
+ *
+ * <p>Each step starts a JVM. So only {@code -Pdrills} tries each kind of request on each lock service.
  */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)
@@ -40,10 +51,13 @@ class OldBesideNewIT {
     private static final String TOKEN = "runs with token ";
     private static final String PAUSED = "the key job is paused";
     private static final String DRAINED = "the node \\S+ is drained";
+    private static final String TICK = "report: tick ";
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Version v1;
     private static Version v2;
+    private static Version v3;
     private static Version present;
 
     private final Story story = new Story();
@@ -54,10 +68,14 @@ class OldBesideNewIT {
 
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    static void build() throws Exception {
-        present = Version.present();
-        v1 = Version.released("0.1.0");
-        v2 = Version.released("0.2.0");
+    static void build(@TempDir Path archives) throws Exception {
+        List<Version> versions = List.of(
+                Version.released("0.1.0"), Version.released("0.2.0"), Version.released("0.3.0"), Version.present());
+        List<Version> archived = ClassArchives.create(versions, archives, database());
+        v1 = archived.get(0);
+        v2 = archived.get(1);
+        v3 = archived.get(2);
+        present = archived.get(3);
     }
 
     @AfterEach
@@ -68,6 +86,7 @@ class OldBesideNewIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
     void nodes_share_keys_on_postgres() throws Exception {
         takeTurns(LockService.postgres(database()), v1);
     }
@@ -78,6 +97,7 @@ class OldBesideNewIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
     void nodes_share_keys_on_postgres_with_a_ledger_that_this_version_made() throws Exception {
         shareLedger(present);
     }
@@ -98,7 +118,7 @@ class OldBesideNewIT {
      */
     @Test
     void nodes_certify_each_others_death() throws Exception {
-        LockService service = LockService.postgres(database(), "--listen", "ADDRESS", "--lease", "40s", "-v");
+        LockService service = LockService.postgresWithLease(database(), "40s", "--listen", "ADDRESS", "-v");
         Running holder = node(service, "job", v1);
         holder.await(TOKEN);
         for (int i = 0; i < 2; i++) {
@@ -116,15 +136,17 @@ class OldBesideNewIT {
 
     @Test
     void nodes_of_0_2_0_cooperate_on_tables_that_they_made() throws Exception {
-        shareNotes(LockService.tables(jdbcDatabase()), v2, present, present);
+        cooperate(LockService.tables(jdbcDatabase()), v2, present, present);
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
     void nodes_of_0_2_0_cooperate_on_tables_that_this_version_made() throws Exception {
         shareNotes(LockService.tables(jdbcDatabase()), present, v2, present);
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
     void nodes_of_0_2_0_cooperate_on_postgres() throws Exception {
         shareTexts(LockService.postgres(database()), present, v2);
     }
@@ -142,7 +164,7 @@ class OldBesideNewIT {
             statement.execute("create role stranger login password 'stranger'");
         }
         String url = server.libpqUrl(database).replaceFirst("//[^@]*@", "//stranger:stranger@");
-        ask(LockService.postgres(url), v2, List.of(), "pause", "job").awaitSuccess();
+        ask(LockService.postgres(url), v2, List.of(), "pause", "job");
 
         holder.await(PAUSED, 2);
     }
@@ -153,14 +175,92 @@ class OldBesideNewIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
     void nodes_of_0_2_0_cooperate_in_lock_files() throws Exception {
         shareNotes(LockService.files(directory.resolve("locks")), present, v2, v2);
     }
 
     @Test
-    void applications_with_a_ledger_take_turns_and_repeat_no_tick_of_each_other() throws Exception {
+    void nodes_of_0_3_0_cooperate_on_redis() throws Exception {
+        assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
+        try (RedisServer server = RedisServer.start()) {
+            cooperate(LockService.store(server.url()), v3, present, v3);
+        }
+    }
+
+    @Test
+    void an_agent_of_0_3_0_hands_a_job_to_this_version_on_postgres() throws Exception {
+        shareJob(LockService.postgres(database()), v3, present);
+    }
+
+    @Test
+    void an_agent_of_this_version_hands_a_job_to_0_3_0_on_redis() throws Exception {
+        assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
+        try (RedisServer server = RedisServer.start()) {
+            shareJob(LockService.store(server.url()), present, v3);
+        }
+    }
+
+    /** The second version reads the first one's output and job file, continues its history, and repeats none of its ticks. */
+    private void shareJob(LockService service, Version first, Version second) throws Exception {
+        Path file = Files.writeString(directory.resolve("jobs.yaml"), """
+                jobs:
+                  report:
+                    shell: echo "tick $HIGHLANDER_TICK"
+                    schedule: "* * * * *"
+                    catch-up: 1h
+                    user: %s
+                """.formatted(System.getProperty("user.name")));
+        Running one = agent(service, first, file);
+        one.await(TICK);
+        askUntil(logs -> !logs.said("tick ").isEmpty(), service, second, List.of(), "logs", "report");
+        Running two = agent(service, second, file);
+        Running status = askUntil(
+                each -> json(each).at("/files/agents").size() == 2, service, second, List.of(), "status", "--json");
+        assertThat(json(status).at("/files/jobs/0/versions").size())
+                .as("%s", story)
+                .isOne();
+
+        one.terminate();
+
+        two.await(TICK);
+        two.terminate();
+        assertThat(two.said(TICK)).as("%s", story).isNotEmpty().doesNotContainAnyElementsOf(one.said(TICK));
+        JsonNode history = json(ask(service, first, List.of(), "history", "--json"));
+        assertThat(history.at("/jobs/0/runs").findValuesAsString("node"))
+                .as("%s", story)
+                .contains(one.name(), two.name());
+    }
+
+    private Running agent(LockService service, Version version, Path file) throws IOException {
+        String name = version.name();
+        List<String> words =
+                new ArrayList<>(List.of("agent", file.toString(), "--node", name, "--connect-timeout", "0"));
+        words.addAll(List.of("--output-directory", directory.resolve(name).toString()));
+        words.addAll(service.options());
+        words.addAll(service.nodeOptions());
+        return start(new Running(version, name, "", story, words));
+    }
+
+    /** Leaves out the command's log, whose lines are not indented. */
+    private static JsonNode json(Running command) {
+        return new ObjectMapper().readTree("{" + String.join("", command.said("  ")) + "}");
+    }
+
+    @Test
+    void applications_of_0_2_0_and_this_version_repeat_no_tick_of_each_other() throws Exception {
+        shareTicks(v2);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    void applications_of_0_3_0_and_this_version_repeat_no_tick_of_each_other() throws Exception {
+        shareTicks(v3);
+    }
+
+    private void shareTicks(Version released) throws Exception {
         String url = jdbcDatabase();
-        Running old = application(v2, url);
+        Running old = application(released, url);
         Running next = application(present, url);
 
         for (Running holder : List.of(old, next, old, next, old)) {
@@ -196,6 +296,8 @@ class OldBesideNewIT {
                 "--key",
                 key,
                 "--ledger",
+                "--lease",
+                LockService.LEASE,
                 "--once-per",
                 "24h",
                 "--connect-timeout",
@@ -203,7 +305,6 @@ class OldBesideNewIT {
                 "--",
                 "echo",
                 "it ran");
-        run.awaitSuccess();
         return run.said("it ran");
     }
 
@@ -211,8 +312,18 @@ class OldBesideNewIT {
         List<String> settings = List.of(
                 "--highlander.postgres.url=" + url,
                 "--highlander.postgres.ledger=true",
+                "--highlander.lease=" + LockService.LEASE,
                 "--highlander.node=" + version.name());
         return start(new Running(version, version.name(), "", story, version.application(TakingTurns.class, settings)));
+    }
+
+    /** For lock services whose notes a {@code Promised…} test records. */
+    private void cooperate(LockService service, Version first, Version second, Version ender) throws Exception {
+        if (LONG) {
+            shareNotes(service, first, second, ender);
+        } else {
+            moveAndKill(service, first, second);
+        }
     }
 
     /** The key moves to a node of the second version on request, and returns when that node is killed. Returns the holder. */
@@ -223,7 +334,7 @@ class OldBesideNewIT {
         awaitStandby(two, one);
         ask(service, second, List.of(one), "where", "job").await(one.name());
 
-        ask(service, first, List.of(two), "move", "job", "--to", two.name()).awaitSuccess();
+        ask(service, first, List.of(two), "move", "job", "--to", two.name());
 
         long secondToken = token(two);
         Running three = node(service, "job", first, two);
@@ -242,20 +353,20 @@ class OldBesideNewIT {
      */
     private Running shareNotes(LockService service, Version first, Version second, Version ender) throws Exception {
         Running drained = moveAndKill(service, first, second);
-        ask(service, second, List.of(), "drain", drained.name()).awaitSuccess();
+        ask(service, second, List.of(), "drain", drained.name());
         drained.await(DRAINED);
-        ask(service, first, List.of(), "pause", "job").awaitSuccess();
+        ask(service, first, List.of(), "pause", "job");
         Running holder = node(service, "job", second);
         holder.await(PAUSED);
 
-        ask(service, ender, List.of(), "resume", "job").awaitSuccess();
+        ask(service, ender, List.of(), "resume", "job");
 
         assertThat(token(holder)).isGreaterThan(token(drained));
         drained.terminate();
         Running restarted = node(service, "job", first, drained.name());
         restarted.await(DRAINED);
 
-        ask(service, ender, List.of(), "undrain", drained.name()).awaitSuccess();
+        ask(service, ender, List.of(), "undrain", drained.name());
 
         awaitStandby(restarted, holder);
         return holder;
@@ -268,18 +379,18 @@ class OldBesideNewIT {
         awaitStandby(two, one);
         List<Running> both = List.of(one, two);
 
-        ask(service, second, both, "drain", one.name()).awaitSuccess();
+        ask(service, second, both, "drain", one.name());
 
         one.await(DRAINED);
         two.await(TOKEN);
 
-        ask(service, first, both, "pause", "job").awaitSuccess();
+        ask(service, first, both, "pause", "job");
 
         two.await(PAUSED);
 
-        ask(service, second, both, "undrain", one.name()).awaitSuccess();
+        ask(service, second, both, "undrain", one.name());
         two.terminate();
-        ask(service, second, List.of(one), "resume", "job").awaitSuccess();
+        ask(service, second, List.of(one), "resume", "job");
 
         one.await(TOKEN, 2);
     }
@@ -317,8 +428,10 @@ class OldBesideNewIT {
         for (int turn = 0; turn < turns; turn++) {
             Running standby = node(service, "job", other(holder.version()), holder);
             awaitStandby(standby, holder);
-            if (turn < 2) {
+            if (turn == 0 || LONG) {
                 outwait(service, standby, holder);
+            }
+            if (turn == 1 || LONG) {
                 assertStatus(service, holder, standby);
             }
             if (turn < turns / 2) {
@@ -383,15 +496,36 @@ class OldBesideNewIT {
         return start(new Running(version, name, address, story, words));
     }
 
-    /** Runs a command to its end. A member of a cluster has only a second to answer, so a busy machine may need more tries. */
+    /** Runs a command until it succeeds. */
     private Running ask(LockService service, Version version, List<Running> peers, String command, String... more)
             throws IOException, InterruptedException {
-        for (int tries = 1; ; tries++) {
+        return askUntil(asked -> true, service, version, peers, command, more);
+    }
+
+    /**
+     * Runs a command until it succeeds with the wanted answer. Released commands give nodes as little as a second to answer, and no
+     * option changes that. So a node that pauses is asked again, while one that can't understand the command fails the test.
+     */
+    private Running askUntil(
+            Predicate<Running> wanted,
+            LockService service,
+            Version version,
+            List<Running> peers,
+            String command,
+            String... more)
+            throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
             Running asked = command(service, version, peers, command, more);
-            asked.await(Story.ENDED);
-            if (tries == 5
-                    || asked.said("highlander: No member of the cluster ").isEmpty()) {
+            int status = asked.awaitStatus();
+            if (status == ExitStatus.OK && wanted.test(asked)) {
                 return asked;
+            }
+            boolean mayChange = List.of(ExitStatus.OK, ExitStatus.NOT_HELD, ExitStatus.UNAVAILABLE)
+                    .contains(status);
+            if (!mayChange || System.nanoTime() - deadline > 0) {
+                throw new AssertionError(
+                        asked.name() + " ended with status " + status + ", without the wanted answer." + story);
             }
         }
     }

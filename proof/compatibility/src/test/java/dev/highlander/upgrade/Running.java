@@ -74,12 +74,10 @@ final class Running {
         return story.said(speaker, words);
     }
 
-    /** Waits until it ends by itself, and fails unless its status is 0. */
-    void awaitSuccess() throws InterruptedException {
+    /** Waits until it ends by itself, and returns its exit status. */
+    int awaitStatus() throws InterruptedException {
         await(Story.ENDED);
-        if (process.waitFor() != 0) {
-            throw new AssertionError(name + " ended with status " + process.exitValue() + "." + story);
-        }
+        return process.waitFor();
     }
 
     /** Asks it to end, and waits until it has. */

@@ -7,24 +7,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A version of the {@code highlander} command.
  *
  * @param name how the test calls it
  * @param jar the single jar that holds all of it
- * @param spring its module for Spring Boot, which the jar lacks. Only 0.2.0 and this version have it
+ * @param spring its module for Spring Boot, which the jar lacks. It is not built for 0.1.0
+ * @param options for the JVM of the command
  */
-record Version(String name, Path jar, Path spring) {
+record Version(String name, Path jar, Path spring, List<String> options) {
     /** The commits of the releases. */
     private static final Map<String, String> COMMITS = Map.of(
             "0.1.0", "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82",
-            "0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac");
+            "0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac",
+            "0.3.0", "4b902873a09a767c894966183ea29205bb9992e2");
+
+    /** The folders of the module for Spring Boot, in the releases whose applications are tested. */
+    private static final Map<String, String> SPRING = Map.of("0.2.0", "highlander-spring-boot", "0.3.0", "spring/boot");
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
-    private static final String SPRING = "highlander-spring-boot";
     private static final File NOTHING = new File("/dev/null");
 
     /** Builds the releases ahead of the tests. {@code .ci/run} runs this file as a source, so it may use only the JDK. */
@@ -36,23 +42,50 @@ record Version(String name, Path jar, Path spring) {
 
     /** The version that is being built; this module comes after the command in the build. */
     static Version present() {
-        return new Version("new", repository().resolve(JAR), repository().resolve("spring/boot/target/classes"));
+        return new Version(
+                "new", repository().resolve(JAR), repository().resolve("spring/boot/target/classes"), List.of());
     }
 
-    /** A released version. It is built from the repository's history once, and kept until the next {@code clean}. */
+    /** A released version. It is built from the history once, and kept in the local Maven repository under its commit. */
     static Version released(String number) throws IOException, InterruptedException {
-        Path directory = Path.of("target", "released", number).toAbsolutePath();
-        Path kept = directory.resolve("highlander.jar");
-        Path sources = directory.resolve("sources");
-        Path spring = sources.resolve(SPRING).resolve("target/classes");
-        boolean withSpring = number.equals("0.2.0");
-        if (!Files.exists(kept) || (withSpring && !Files.exists(spring))) {
-            Files.createDirectories(sources);
-            String modules = "highlander-cli" + (withSpring ? "," + SPRING : "");
-            build(COMMITS.get(number), modules, sources, directory.resolve("build.log"));
-            Files.move(sources.resolve(JAR), kept, StandardCopyOption.ATOMIC_MOVE);
+        Path kept = mavenRepository().resolve("dev/highlander/released").resolve(COMMITS.get(number));
+        if (Files.notExists(kept)) {
+            keep(number, kept);
         }
-        return new Version("v" + number.replace('.', '_'), kept, spring);
+        return new Version(
+                "v" + number.replace('.', '_'), kept.resolve("highlander.jar"), kept.resolve("spring"), List.of());
+    }
+
+    /** The folder appears in one step, because builds of other checkouts may use it at the same time. */
+    private static void keep(String number, Path kept) throws IOException, InterruptedException {
+        Path work = Files.createTempDirectory(Files.createDirectories(kept.getParent()), "building-");
+        try {
+            Path sources = Files.createDirectory(work.resolve("sources"));
+            Path result = Files.createDirectory(work.resolve("result"));
+            String spring = SPRING.get(number);
+            String modules = "highlander-cli" + (spring == null ? "" : "," + spring);
+            build(COMMITS.get(number), modules, sources, work.resolve("build.log"));
+            Files.move(sources.resolve(JAR), result.resolve("highlander.jar"));
+            if (spring != null) {
+                Files.move(sources.resolve(spring).resolve("target/classes"), result.resolve("spring"));
+            }
+            Files.move(result, kept, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            if (Files.notExists(kept)) { // otherwise another build was faster
+                throw e;
+            }
+        } finally {
+            try (Stream<Path> files = Files.walk(work)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private static Path mavenRepository() {
+        String usual = System.getProperty("user.home") + "/.m2/repository";
+        return Path.of(System.getProperty("highlander.repository", usual)).toAbsolutePath();
     }
 
     private static void build(String commit, String modules, Path sources, Path log)
@@ -74,7 +107,7 @@ record Version(String name, Path jar, Path spring) {
                         sources.resolve("mvnw").toString(),
                         "--batch-mode",
                         "--quiet",
-                        "-Dmaven.repo.local=" + System.getProperty("highlander.repository"),
+                        "-Dmaven.repo.local=" + mavenRepository(),
                         "-Pfast",
                         "-Derrorprone.main=-XDfast", // it has passed these checks, which take most of the time
                         "-Dmaven.test.skip=true",
@@ -92,6 +125,8 @@ record Version(String name, Path jar, Path spring) {
                 .redirectErrorStream(true)
                 .redirectOutput(Redirect.to(log.toFile()));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        // These builds are too short to gain from the C2 compiler.
+        builder.environment().merge("MAVEN_OPTS", " -XX:TieredStopAtLevel=1", String::concat);
         Process process = builder.start();
         try {
             if (process.waitFor() != 0) {
@@ -106,9 +141,16 @@ record Version(String name, Path jar, Path spring) {
         return Path.of("").toAbsolutePath().getParent().getParent();
     }
 
+    Version with(String... jvmOptions) {
+        return new Version(name, jar, spring, List.of(jvmOptions));
+    }
+
     /** Not yet started. */
     ProcessBuilder command(List<String> arguments) {
-        return java(List.of("-jar", jar.toString()), arguments);
+        return java(
+                Stream.concat(options.stream(), Stream.of("-jar", jar.toString()))
+                        .toList(),
+                arguments);
     }
 
     /** A Spring application of these tests on this version. All other libraries are those of the tests. */
