@@ -2,7 +2,6 @@ package dev.highlander.cluster;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A key together with its namespace.
@@ -25,16 +24,5 @@ record ClusterKey(String namespace, Key key) {
     @Override
     public String toString() {
         return key.toString();
-    }
-
-    /** Written by hand, for the same reason as in {@link Peer}. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ClusterKey that && that.namespace.equals(namespace) && that.key.equals(key);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * namespace.hashCode() + key.hashCode();
     }
 }

@@ -106,7 +106,6 @@ final class ClusterSession {
                 telling::execute,
                 claim -> add(new Event.Withdrawn(claim)),
                 (ending, hold) -> add(new Event.Released(hold, ending.equals(Hold.NOT_STARTED))));
-        TakeoverRehearsal.once(time);
         work.execute(this::join);
     }
 

@@ -7,7 +7,6 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** An address as users write it: {@code host:port}, {@code [::1]:port} or {@code host}. */
 record HostPort(String host, int port) {
@@ -82,16 +81,5 @@ record HostPort(String host, int port) {
     @Override
     public String toString() {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
-    }
-
-    /** Written by hand, for the same reason as in {@link Peer}. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof HostPort that && that.host.equals(host) && that.port == port;
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * host.hashCode() + port;
     }
 }

@@ -45,15 +45,6 @@ final class Stack {
     static JChannel channel(
             String node, List<Protocol> transport, @Nullable Seal seal, Timings timings, Consumer<Problem> alarm)
             throws Exception {
-        JChannel channel = uninitialized(node, transport, seal, timings, alarm);
-        channel.getProtocolStack().init();
-        channel.getProtocolStack().getTransport().getDiagnosticsHandler().setEnabled(false);
-        return channel;
-    }
-
-    /** Builds the channel without initializing its protocols. */
-    static JChannel uninitialized(
-            String node, List<Protocol> transport, @Nullable Seal seal, Timings timings, Consumer<Problem> alarm) {
         List<Protocol> all = new ArrayList<>(transport.subList(0, 1));
         if (seal != null) {
             all.add(seal);
@@ -85,6 +76,8 @@ final class Stack {
         ChannelThreads.giveTo((TP) all.get(0));
         JChannel channel = new Channel(all);
         channel.setName(node);
+        channel.getProtocolStack().init();
+        channel.getProtocolStack().getTransport().getDiagnosticsHandler().setEnabled(false);
         return channel;
     }
 

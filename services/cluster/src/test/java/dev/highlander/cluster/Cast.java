@@ -8,7 +8,9 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.Moment;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -66,5 +68,21 @@ final class Cast {
 
     static <T extends Action> Stream<T> only(List<Action> out, Class<T> kind) {
         return out.stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    /** The messages among these actions, as they arrive after being written and read. */
+    static List<Event> heard(List<Action> actions, Peer from) {
+        List<Event> heard = new ArrayList<>();
+        for (Action action : actions) {
+            if (action instanceof Action.Send send) {
+                byte[] bytes = WireFormat.write(send.message());
+                try {
+                    heard.add(new Event.Heard(from, WireFormat.read(bytes, 0, bytes.length)));
+                } catch (IOException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+        }
+        return heard;
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
-import dev.highlander.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,9 +15,8 @@ class MessagesOfHandoverTest {
     private static final Peer OTHER = new Peer(0, 2);
     private static final int MOST = 10;
 
-    private final TakeoverRehearsal members = new TakeoverRehearsal(Time.system());
-    private final ClusterProtocol coordinator = members.member("coordinator");
-    private final ClusterProtocol other = members.member("other");
+    private final ClusterProtocol coordinator = member(COORDINATOR);
+    private final ClusterProtocol other = member(OTHER);
     private final List<Event> forCoordinator = new ArrayList<>();
     private final List<Event> forOther = new ArrayList<>();
     private final List<Peer> grants = new ArrayList<>();
@@ -60,19 +58,30 @@ class MessagesOfHandoverTest {
     }
 
     private void step() {
-        List<Action> ofCoordinator = coordinator.on(List.copyOf(forCoordinator), members.now());
-        List<Action> ofOther = other.on(List.copyOf(forOther), members.now());
+        List<Action> ofCoordinator = coordinator.on(List.copyOf(forCoordinator), Cast.at(0));
+        List<Action> ofOther = other.on(List.copyOf(forOther), Cast.at(0));
         forCoordinator.clear();
         forOther.clear();
-        forCoordinator.addAll(TakeoverRehearsal.heard(ofOther, OTHER));
-        forOther.addAll(TakeoverRehearsal.heard(ofCoordinator, COORDINATOR));
+        forCoordinator.addAll(Cast.heard(ofOther, OTHER));
+        forOther.addAll(Cast.heard(ofCoordinator, COORDINATOR));
         note(COORDINATOR, ofCoordinator);
         note(OTHER, ofOther);
     }
 
     private void note(Peer member, List<Action> actions) {
-        if (TakeoverRehearsal.isGranted(actions)) {
+        if (actions.stream().anyMatch(Action.Granted.class::isInstance)) {
             grants.add(member);
         }
+    }
+
+    private static ClusterProtocol member(Peer peer) {
+        ClusterSettings settings = new ClusterSettings(Cast.LEASE, 0, 0);
+        return new ClusterProtocol(
+                settings,
+                Cast.who(peer, settings),
+                ConflictResolver.oldestTerm(),
+                0,
+                false,
+                new PreviousTokens(false, true));
     }
 }

@@ -197,7 +197,7 @@ class PreviousTokenTest {
         inbox.get(peer).clear();
         for (Action action : nodes.get(peer).on(together, Cast.at(now))) {
             if (action instanceof Action.Send send) {
-                inbox.get(send.to()).addAll(TakeoverRehearsal.heard(List.of(send), peer));
+                inbox.get(send.to()).addAll(Cast.heard(List.of(send), peer));
             } else if (action instanceof Action.Granted granted) {
                 terms.add(granted);
             } else if (action instanceof Action.Told) {
