@@ -40,7 +40,7 @@ public final class ClusterBuilder {
     private List<HostPort> names = List.of();
     private @Nullable Supplier<? extends Discovery> discovery;
     private @Nullable HostPort bind;
-    private @Nullable String secret;
+    private @Nullable ClusterSecret secret;
     private boolean insecure;
     private int quorum;
     private ConflictResolver resolver = ConflictResolver.oldestTerm();
@@ -127,6 +127,10 @@ public final class ClusterBuilder {
             throw new IllegalArgumentException("The secret has " + shared.length() + " characters. Use "
                     + SHORTEST_SECRET + " or more, drawn at random.");
         }
+        return secret(new ClusterSecret(shared));
+    }
+
+    ClusterBuilder secret(ClusterSecret shared) {
         secret = shared;
         return this;
     }
@@ -268,7 +272,7 @@ public final class ClusterBuilder {
         }
         HostPort address = bind == null ? FIRST : bind;
         String where = cluster + " at " + address;
-        String shared = secret;
+        ClusterSecret shared = secret;
         Supplier<List<Protocol>> own = transport;
         Function<ClusterSession, List<Protocol>> made = own == null ? tcp(address) : session -> own.get();
         boolean byNames = !names.isEmpty();
@@ -350,7 +354,7 @@ public final class ClusterBuilder {
         if (transport != null) {
             return null;
         }
-        String shared = secret;
+        ClusterSecret shared = secret;
         List<HostPort> own = bind == null ? FIRST.andNext(PORTS) : List.of(bind);
         return new RemoteDirectory(
                 namespace,
@@ -379,7 +383,7 @@ public final class ClusterBuilder {
         return format(cluster, secret);
     }
 
-    private static StatusFormat format(String cluster, @Nullable String secret) {
+    private static StatusFormat format(String cluster, @Nullable ClusterSecret secret) {
         return new StatusFormat(cluster, secret == null ? null : new Seal(secret, cluster, problem -> {}));
     }
 

@@ -9,10 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
-import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.Message;
@@ -36,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class Seal extends Protocol {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
-    private static final int ITERATIONS = 200_000;
     private static final long ALARM_EVERY_NANOS = 100_000_000L;
 
     private final SecretKey key;
@@ -52,23 +48,11 @@ final class Seal extends Protocol {
     private final ReplayWindow heard = new ReplayWindow();
     private final AtomicLong nextAlarm = new AtomicLong(System.nanoTime());
 
-    Seal(String secret, String cluster, Consumer<Problem> alarm) {
+    Seal(ClusterSecret secret, String cluster, Consumer<Problem> alarm) {
         this.cluster = cluster.getBytes(StandardCharsets.UTF_8);
-        this.key = key(secret, this.cluster);
+        this.key = secret.keyOf(cluster);
         this.alarm = alarm;
         random.nextBytes(prefix);
-    }
-
-    private static SecretKey key(String secret, byte[] salt) {
-        try {
-            PBEKeySpec spec = new PBEKeySpec(secret.toCharArray(), salt, ITERATIONS, 256);
-            byte[] derived = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                    .generateSecret(spec)
-                    .getEncoded();
-            return new SecretKeySpec(derived, "AES");
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This Java runtime can't derive a key from a secret.", e);
-        }
     }
 
     private static Cipher cipher() {

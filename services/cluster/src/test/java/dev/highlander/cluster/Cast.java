@@ -27,6 +27,11 @@ final class Cast {
     static final ClusterSettings SETTINGS = new ClusterSettings(LEASE, 0, 2 * SECOND);
     static final ClusterSettings TWO_OF_THREE = new ClusterSettings(LEASE, 2, 2 * SECOND);
 
+    /** Tests share these, so that each key is derived only once. */
+    static final ClusterSecret SECRET = new ClusterSecret("a secret of more than sixteen characters");
+
+    static final ClusterSecret WRONG_SECRET = new ClusterSecret("another secret of sixteen characters");
+
     private Cast() {}
 
     static ClusterKey key(String text) {

@@ -1,5 +1,7 @@
 package dev.highlander.cluster;
 
+import static dev.highlander.cluster.Cast.SECRET;
+import static dev.highlander.cluster.Cast.WRONG_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,7 +44,6 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
 class ClusterOverTcpTest {
-    private static final String SECRET = "a secret of more than sixteen characters";
     private static final Key KEY = Key.of("job");
 
     /** A node waits for five seconds before it runs anything alone. The other nodes search many times meanwhile. */
@@ -150,7 +151,7 @@ class ClusterOverTcpTest {
         await(() -> a.members() == 1);
         Hold hold = claim(a).await();
 
-        ClusterLocks stranger = open(builder(1).secret("another secret of sixteen characters"));
+        ClusterLocks stranger = open(builder(1).secret(WRONG_SECRET));
         await(() -> stranger.members() == 1);
         ClusterLocks b = open(builder(2).secret(SECRET));
         await(() -> a.members() == 2 && b.members() == 2);
@@ -280,7 +281,7 @@ class ClusterOverTcpTest {
         await(() -> a.members() == 1);
         claim(a).await();
 
-        ClusterLocks stranger = open(builder(1).timings(SLOW_START).secret("another secret of sixteen characters"));
+        ClusterLocks stranger = open(builder(1).timings(SLOW_START).secret(WRONG_SECRET));
         Waiter waiter = claim(stranger);
         await(() -> stranger.condition().phase() == Condition.Phase.REFUSED);
 
@@ -384,7 +385,7 @@ class ClusterOverTcpTest {
         assertThat(status.state()).isEqualTo(KeyStatus.State.RUNNING);
         assertThat(status.holder().orElseThrow().node()).isEqualTo("node-0");
         assertThat(status.holder().orElseThrow().address()).contains("127.0.0.1:" + ports.get(0));
-        assertThatThrownBy(() -> outside.secret(SECRET + "!").directory(cluster, Duration.ofMillis(300)))
+        assertThatThrownBy(() -> outside.secret(WRONG_SECRET).directory(cluster, Duration.ofMillis(300)))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining(known + " does not answer");
         Messages ofFirst = first.messages().orElseThrow();

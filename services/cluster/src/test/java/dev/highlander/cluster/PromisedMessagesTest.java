@@ -123,7 +123,7 @@ class PromisedMessagesTest {
     void this_member_opens_what_earlier_ones_have_sealed() throws Exception {
         byte[] sealed = HexFormat.of()
                 .parseHex(Files.readString(FOLDER.resolve("sealed.txt")).strip());
-        Seal seal = new Seal("a secret of more than sixteen characters", "orders", problem -> {});
+        Seal seal = new Seal(new ClusterSecret("a secret of more than sixteen characters"), "orders", problem -> {});
 
         assertThat(seal.open(sealed, 0, sealed.length)).isEqualTo("a message".getBytes(StandardCharsets.UTF_8));
     }

@@ -1,5 +1,7 @@
 package dev.highlander.cluster;
 
+import static dev.highlander.cluster.Cast.SECRET;
+import static dev.highlander.cluster.Cast.WRONG_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import javax.crypto.SecretKey;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.Message;
@@ -27,7 +30,6 @@ import org.junit.jupiter.api.Test;
 
 @Tag("thorough")
 class SealTest {
-    private static final String SECRET = "a secret of more than sixteen characters";
     private static final byte[] TEXT = "a message".getBytes(StandardCharsets.UTF_8);
 
     private final List<Problem> alarms = new ArrayList<>();
@@ -56,7 +58,7 @@ class SealTest {
         private final Ends above = new Ends();
         private final Seal seal;
 
-        Node(Address address, String secret, String cluster) {
+        Node(Address address, ClusterSecret secret, String cluster) {
             seal = new Seal(secret, cluster, alarms::add);
             seal.setDownProtocol(below);
             seal.setUpProtocol(above);
@@ -76,7 +78,7 @@ class SealTest {
     }
 
     private Node node(Address address) {
-        return new Node(address, SECRET, "cluster");
+        return new Node(address, SECRET, "orders");
     }
 
     @Test
@@ -115,7 +117,7 @@ class SealTest {
     @Test
     void another_secret_another_cluster_and_any_other_bit_are_refused() {
         Message sealed = node(one).sealed(other);
-        assertThat(new Node(other, SECRET + "!", "cluster").hears(sealed)).isEmpty();
+        assertThat(new Node(other, WRONG_SECRET, "orders").hears(sealed)).isEmpty();
         assertThat(new Node(other, SECRET, "other").hears(sealed)).isEmpty();
         Seal seal = node(other).seal;
         for (int bit = 0; bit < sealed.getLength() * 8; bit++) {
@@ -165,6 +167,13 @@ class SealTest {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    @Test
+    void the_key_of_a_cluster_is_derived_once() {
+        SecretKey first = SECRET.keyOf("orders");
+
+        assertThat(SECRET.keyOf("orders")).isSameAs(first);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.highlander.cluster;
 
+import static dev.highlander.cluster.Cast.SECRET;
+import static dev.highlander.cluster.Cast.WRONG_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,10 +20,9 @@ import org.junit.jupiter.api.Test;
 /** Members read status questions, and reject everything that only looks like one. */
 @Tag("thorough")
 class StatusFormatTest {
-    private static final String SECRET = "a secret of more than sixteen characters";
     private static final UUID ID = new UUID(1, 2);
 
-    private static StatusFormat sealed(String cluster, String secret) {
+    private static StatusFormat sealed(String cluster, ClusterSecret secret) {
         return new StatusFormat(cluster, new Seal(secret, cluster, problem -> {}));
     }
 
@@ -60,7 +61,7 @@ class StatusFormatTest {
     void one_to_another_cluster_or_with_another_secret_is_not() {
         assertThatThrownBy(() -> read(new StatusFormat("orders", null), question(new StatusFormat("mails", null))))
                 .isInstanceOf(ProtocolException.class);
-        assertThatThrownBy(() -> read(sealed("orders", SECRET), question(sealed("orders", SECRET + "!"))))
+        assertThatThrownBy(() -> read(sealed("orders", SECRET), question(sealed("orders", WRONG_SECRET))))
                 .isInstanceOf(ProtocolException.class);
         assertThatThrownBy(() -> read(sealed("orders", SECRET), question(new StatusFormat("orders", null))))
                 .isInstanceOf(ProtocolException.class);

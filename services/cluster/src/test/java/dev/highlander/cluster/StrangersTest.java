@@ -1,5 +1,7 @@
 package dev.highlander.cluster;
 
+import static dev.highlander.cluster.Cast.SECRET;
+import static dev.highlander.cluster.Cast.WRONG_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Claim;
@@ -100,7 +102,7 @@ class StrangersTest {
         }
     }
 
-    private ClusterLocks open(int index, String secret) {
+    private ClusterLocks open(int index, ClusterSecret secret) {
         ClusterLocks locks = ClusterLocks.builder()
                 .bind("127.0.0.1:" + ports.get(index))
                 .peers("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1))
@@ -164,9 +166,8 @@ class StrangersTest {
     @CsvSource({"30, 1000000", "150, 0"})
     void many_unfinished_frames_or_idle_connections_lose_the_oldest_and_no_member(int count, int bytes)
             throws Exception {
-        String secret = "a secret of more than sixteen characters";
-        ClusterLocks one = open(0, secret);
-        ClusterLocks other = open(1, secret);
+        ClusterLocks one = open(0, SECRET);
+        ClusterLocks other = open(1, SECRET);
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> one.members() == 2 && other.members() == 2);
         Holder holder = new Holder(other);
         Hold hold = holder.await();
@@ -202,9 +203,8 @@ class StrangersTest {
 
     @Test
     void strangers_on_its_ports_do_nothing_to_a_cluster_and_are_named_once() throws Exception {
-        String secret = "a secret of more than sixteen characters";
-        ClusterLocks one = open(0, secret);
-        ClusterLocks other = open(1, secret);
+        ClusterLocks one = open(0, SECRET);
+        ClusterLocks other = open(1, SECRET);
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> one.members() == 2 && other.members() == 2);
         Holder holder = new Holder(one);
         Hold hold = holder.await();
@@ -215,7 +215,7 @@ class StrangersTest {
             opened.add(each.listenToMembers(views::add));
         }
 
-        open(2, "another secret of sixteen characters");
+        open(2, WRONG_SECRET);
         openInTheClear(3);
         Random random = new Random(3);
         int connections = 0;
