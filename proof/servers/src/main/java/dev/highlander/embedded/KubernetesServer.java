@@ -134,7 +134,7 @@ public final class KubernetesServer implements LocalServer {
     /** Starts an empty one, which takes some seconds. */
     public static KubernetesServer start() {
         try {
-            return new KubernetesServer(Files.createTempDirectory("highlander-kubernetes-"));
+            return new KubernetesServer(MemoryFolders.create("highlander-kubernetes-"));
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("The API server did not start.", e);
         }
@@ -405,6 +405,7 @@ public final class KubernetesServer implements LocalServer {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(program).toFile()));
         // In a pod, these variables would lead the programs to the cluster that runs the tests.
         builder.environment().keySet().removeIf(name -> name.startsWith("KUBE") || name.startsWith("ETCD"));
+        builder.environment().put("GOGC", "400"); // spends memory to save processor time
         CompletableFuture<Process> started = new CompletableFuture<>();
         Thread parent = new Thread(
                 () -> {

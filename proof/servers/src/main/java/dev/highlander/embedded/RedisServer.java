@@ -35,7 +35,7 @@ public final class RedisServer implements LocalServer {
         this.port = port;
         this.isSentinel = isSentinel;
         try {
-            directory = Files.createTempDirectory("highlander-redis-");
+            directory = MemoryFolders.create("highlander-redis-");
             List<String> lines = new ArrayList<>(List.of("bind 127.0.0.1", "port " + port, "dir " + directory));
             lines.add("user admin on >admin ~* &* +@all"); // so that a test may restrict the default user
             if (!isSentinel) {

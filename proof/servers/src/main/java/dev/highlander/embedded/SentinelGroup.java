@@ -11,15 +11,14 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Three {@linkplain RedisServer servers} and three Sentinels, which give up a primary after 3 s. Each server announces the port of a
- * proxy, so that it can be cut off.
- */
+/** Three {@linkplain RedisServer servers} and three Sentinels. Each server announces the port of a proxy, so that it can be cut off. */
 public final class SentinelGroup implements AutoCloseable {
     /** The name by which the Sentinels know the primary. */
     public static final String MASTER = "main";
 
     private static final int SIZE = 3;
+    private static final String SOON_MILLIS = "3000";
+    private static final String NEVER_MILLIS = "3600000";
 
     private final List<RedisServer> servers = new ArrayList<>();
     private final List<RedisServer> sentinels = new ArrayList<>();
@@ -28,13 +27,25 @@ public final class SentinelGroup implements AutoCloseable {
 
     private SentinelGroup() {}
 
-    /** Starts a group with proxies of its own, and returns when it could fail over. */
+    /** Starts a group with proxies of its own. It keeps its primary until {@link #cutOff}, even if a busy machine stalls that server. */
     public static SentinelGroup start() {
-        return start(null);
+        return start(null, NEVER_MILLIS);
     }
 
-    /** Starts a group with the caller's proxies. {@code proxy} is called once for each server, with its real port. */
-    public static SentinelGroup start(@Nullable IntUnaryOperator proxy) {
+    /** Starts a group that has no proxies and never fails over. {@code settings} are further lines of each server's configuration. */
+    public static SentinelGroup startSteady(String... settings) {
+        return start(IntUnaryOperator.identity(), NEVER_MILLIS, settings);
+    }
+
+    /**
+     * Starts a group with the caller's proxies, whose Sentinels give up a primary after 3 s. {@code proxy} is called once for each
+     * server, with its real port.
+     */
+    public static SentinelGroup start(IntUnaryOperator proxy) {
+        return start(proxy, SOON_MILLIS);
+    }
+
+    private static SentinelGroup start(@Nullable IntUnaryOperator proxy, String downAfterMillis, String... settings) {
         SentinelGroup group = new SentinelGroup();
         try {
             group.startServers(
@@ -42,8 +53,9 @@ public final class SentinelGroup implements AutoCloseable {
                             ? proxy
                             : port -> group.wires
                                     .computeIfAbsent(port, RedisWire::new)
-                                    .port());
-            group.startSentinels();
+                                    .port(),
+                    settings);
+            group.startSentinels(downAfterMillis);
             return group;
         } catch (RuntimeException e) {
             group.close();
@@ -51,7 +63,7 @@ public final class SentinelGroup implements AutoCloseable {
         }
     }
 
-    private void startServers(IntUnaryOperator proxy) {
+    private void startServers(IntUnaryOperator proxy, String... further) {
         for (int i = 0; i < SIZE; i++) {
             int port = Ports.take();
             announced.put(port, proxy.applyAsInt(port));
@@ -60,24 +72,27 @@ public final class SentinelGroup implements AutoCloseable {
                     "protected-mode no",
                     "replica-announce-ip 127.0.0.1",
                     "replica-announce-port " + announced.get(port),
-                    i == 0 ? "" : "replicaof 127.0.0.1 " + announcedPort(servers.get(0)));
+                    i == 0 ? "" : "replicaof 127.0.0.1 " + announcedPort(servers.get(0)),
+                    String.join("\n", further));
             servers.add(new RedisServer(port, false, settings));
         }
         awaitReplicas(servers.get(0));
     }
 
-    private void startSentinels() {
+    private void startSentinels(String downAfterMillis) {
         List<String> settings = List.of(
                 "bind-source-addr " + RedisWire.PEERS,
                 "protected-mode no",
                 "sentinel announce-ip 127.0.0.1",
                 "sentinel monitor " + MASTER + " 127.0.0.1 " + announcedPort(servers.get(0)) + " 2",
-                "sentinel down-after-milliseconds " + MASTER + " 3000",
+                "sentinel down-after-milliseconds " + MASTER + " " + downAfterMillis,
                 "sentinel failover-timeout " + MASTER + " 6000");
         for (int i = 0; i < SIZE; i++) {
             sentinels.add(new RedisServer(Ports.take(), true, settings));
         }
         for (RedisServer sentinel : sentinels) {
+            // A Sentinel that stalls for 2 s enters its TILT mode, in which it begins no failover for 30 s.
+            sentinel.command("SENTINEL", "DEBUG", "tilt-trigger", NEVER_MILLIS);
             sentinel.await("find the others", () -> sentinel.info("master0").endsWith("slaves=2,sentinels=3"));
         }
     }
@@ -160,6 +175,7 @@ public final class SentinelGroup implements AutoCloseable {
     /** Cuts a primary off from its replicas and the Sentinels. Clients still reach it. Needs the group's own proxies. */
     public void cutOff(RedisServer primary) {
         Objects.requireNonNull(wires.get(primary.port())).silence(true);
+        sentinels.forEach(each -> each.command("SENTINEL", "SET", MASTER, "down-after-milliseconds", SOON_MILLIS));
     }
 
     public void heal() {

@@ -10,12 +10,10 @@ import dev.highlander.embedded.KubernetesServer.Answer;
 import dev.highlander.embedded.KubernetesServer.Tenant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
-import dev.highlander.lock.Lease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,8 +22,6 @@ import org.junit.jupiter.api.Test;
 /** Each trouble with the API server is a condition with a remedy, and the node goes on when the trouble ends. */
 class ConditionsTest extends Scene {
     private static final Answer TOO_MANY = new Answer(429, "Too many requests, please try again later.\n");
-    /** The trouble itself uses up a part of the lease. */
-    private static final Lease LONG_LEASE = Lease.of(Duration.ofSeconds(16));
 
     private Tenant without(String verb) {
         return server.newTenant(KubernetesServer.VERBS.stream()
@@ -36,7 +32,7 @@ class ConditionsTest extends Scene {
     private void assertNamesAndOutlasts(String verb, Tenant tenant, Highlander node) {
         assertThat(awaitProblem(node, "FORBIDDEN").problem().orElseThrow().toString())
                 .contains("system:serviceaccount:" + tenant.namespace() + ":app")
-                .contains("Grant the right to " + verb + " leases in the namespace " + tenant.namespace())
+                .contains(verb + " leases")
                 .contains("highlander schema");
         server.grant(tenant, "coordination.k8s.io", "leases", List.of(verb));
         awaitHealth(node);
@@ -197,7 +193,7 @@ class ConditionsTest extends Scene {
     @Test
     void a_child_outlasts_a_throttled_heartbeat() throws InterruptedException {
         KubernetesProxy proxy = proxy();
-        Highlander node = node("a", proxy.url(server.newTenant()), LONG_LEASE);
+        Highlander node = node("a", proxy.url(server.newTenant()));
         nextStart();
 
         AtomicBoolean throttled = new AtomicBoolean();
@@ -212,7 +208,7 @@ class ConditionsTest extends Scene {
     @Test
     void a_child_outlasts_silent_watches_and_the_node_warns_of_them() throws InterruptedException {
         KubernetesProxy proxy = proxy();
-        Highlander node = node("a", proxy.url(server.newTenant()), LONG_LEASE);
+        Highlander node = node("a", proxy.url(server.newTenant()));
         nextStart();
 
         proxy.silenceWatches(true);

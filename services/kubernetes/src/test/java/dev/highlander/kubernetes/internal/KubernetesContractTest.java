@@ -3,21 +3,24 @@ package dev.highlander.kubernetes.internal;
 import dev.highlander.embedded.KubernetesProxy;
 import dev.highlander.embedded.KubernetesServer;
 import dev.highlander.embedded.KubernetesServer.Answer;
-import dev.highlander.kubernetes.KubernetesLocks;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.LockServices;
+import dev.highlander.store.spi.Store;
+import dev.highlander.store.spi.StoreService;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes connect through {@code kubectl proxy}, because the TLS handshakes of so many would starve one JVM. */
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class KubernetesContractTest extends LocksContract {
     private final KubernetesServer server = Scene.server();
@@ -26,8 +29,15 @@ class KubernetesContractTest extends LocksContract {
 
     @Override
     protected Locks open(String node, Namespace namespace) {
-        return KubernetesLocks.connect(
-                LockSettings.of(url).namespace(namespace).node(Node.named(node)).lease(Scene.LEASE));
+        KubernetesService service =
+                (KubernetesService) LockServices.of(Context.PLAIN).find(LockSettings.of(url));
+        return new StoreService(namespace) {
+            /** The contract sends many requests only once, so none may time out while a busy machine stalls the server. */
+            @Override
+            protected Store store(Duration limit) {
+                return service.store(Scene.PATIENCE);
+            }
+        }.open(Node.named(node), Scene.LEASE);
     }
 
     @Override

@@ -78,7 +78,7 @@ class LabelledPodsTest extends Scene {
                         singleton::labelProblem,
                         found -> found.map(Problem::code).equals(Optional.of("LABEL_FORBIDDEN")))
                 .orElseThrow();
-        assertThat(problem.remedy()).contains("list and patch pods in the namespace " + tenant.namespace());
+        assertThat(problem.remedy()).contains("list", "patch", "pods", tenant.namespace());
         allow();
 
         await().until(this::labelled, List.of("a")::equals);

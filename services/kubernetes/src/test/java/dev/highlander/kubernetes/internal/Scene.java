@@ -36,8 +36,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 abstract class Scene {
-    static final Lease LEASE = Lease.of(Duration.ofSeconds(8));
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    /** On a busy machine, the API server may not answer for several seconds. */
+    static final Lease LEASE = Lease.of(Duration.ofSeconds(16));
+
+    static final Duration PATIENCE = Duration.ofMinutes(3);
     static final String KEY = "relay";
 
     final KubernetesServer server = server();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A key shares its Lease with the elector of client-go. The scheduler of Kubernetes serves as a program with that elector. */
 class SharedWithClientGoTest extends Scene {
-    private static final Duration THEIR_LEASE = Duration.ofSeconds(12);
+    private static final Duration THEIR_LEASE = Duration.ofSeconds(24);
     /** These heartbeats take longer than either side waits for a Lease that stands still. */
     private static final int LONG_ENOUGH = 12;
 
@@ -37,7 +37,7 @@ class SharedWithClientGoTest extends Scene {
                 kind: KubeSchedulerConfiguration
                 clientConnection: {kubeconfig: "%s"}
                 profiles: [{schedulerName: for-no-pod}]
-                leaderElection: {resourceNamespace: %s, resourceName: leader, leaseDuration: %ds, renewDeadline: 10s, retryPeriod: 1s}
+                leaderElection: {resourceNamespace: %s, resourceName: leader, leaseDuration: %ds, renewDeadline: 20s, retryPeriod: 1s}
                 """.formatted(
                         server.kubeconfig(), tenant.namespace(), THEIR_LEASE.toSeconds()));
         Process elector = server.launch("kube-scheduler", "--config=" + config, "--secure-port=0");

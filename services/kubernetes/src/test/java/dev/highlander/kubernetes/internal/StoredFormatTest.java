@@ -57,7 +57,7 @@ class StoredFormatTest extends Scene {
                 .containsKeys("highlander.dev/run", "highlander.dev/lease", "highlander.dev/seal");
         assertThat(key.text("metadata", "annotations", "highlander.dev/key")).isEqualTo(KEY);
         assertThat(key.text("metadata", "annotations", "highlander.dev/token")).isEqualTo(Long.toString(token));
-        assertThat(key.number("spec", "leaseDurationSeconds")).isEqualTo(10);
+        assertThat(key.number("spec", "leaseDurationSeconds")).isEqualTo(20);
 
         node.close();
         assertThat(leases(tenant, "highlander-key-").get(0).text("spec", "holderIdentity"))

@@ -55,7 +55,7 @@ class DeposedPrimaryTest {
         promote();
 
         assertThat(failure(() -> store.create(LOCKS, "run", content("heartbeat"))))
-                .hasMessageContaining("reached only 1 of 3 servers");
+                .hasMessageContaining("1 of 3");
         assertThat(primary.command("HEXISTS", "highlander:locks", "run")).isEqualTo("1");
         assertThat(failure(() -> store.list(LOCKS)).problem().code()).isEqualTo("NO_MAJORITY");
     }

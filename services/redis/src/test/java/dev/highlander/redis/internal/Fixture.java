@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.SentinelGroup;
+import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
@@ -15,6 +16,7 @@ import dev.highlander.spi.LockServices;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreException;
+import dev.highlander.store.spi.StoreService;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,17 +33,18 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Starts real servers and their clients, and closes them in reverse order. It skips a test if the program is missing. */
 final class Fixture implements AfterEachCallback {
-    static final Lease LEASE = Lease.of(Duration.ofSeconds(8));
-    static final Duration PATIENCE = Duration.ofSeconds(90);
-    private static final int DATABASES = 16;
+    static final Lease LEASE = Lease.of(Duration.ofSeconds(16));
+    static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** The setting for a server that is used with {@link #nextDatabase}. */
+    static final String MANY_DATABASES = "databases 256";
 
     private static final AtomicInteger DATABASE = new AtomicInteger();
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-    /** Tests that share a server take turns at its databases, which spares their nodes the hints of most others. */
+    /** Each write makes all nodes of its database read. So tests that share a server would overload it if they shared a database. */
     static int nextDatabase() {
-        return DATABASE.getAndIncrement() % DATABASES;
+        return DATABASE.getAndIncrement();
     }
 
     static RedisService service(LockSettings settings) {
@@ -54,6 +57,22 @@ final class Fixture implements AfterEachCallback {
 
     static Locks open(String url, String node, Namespace namespace) {
         return service(LockSettings.of(url).namespace(namespace)).open(Node.named(node), LEASE);
+    }
+
+    /** The contract sends many requests only once, so none may time out while a busy machine stalls a server. */
+    static Locks openForContract(String url, String node, Namespace namespace) {
+        RedisService service = service(url);
+        return new StoreService(namespace) {
+            @Override
+            protected Store store(Duration limit) {
+                return service.store(PATIENCE);
+            }
+
+            @Override
+            public Guarantee guarantee(Lease lease) {
+                return service.guarantee(lease);
+            }
+        }.open(Node.named(node), LEASE);
     }
 
     static Content content(String text) {
@@ -90,8 +109,13 @@ final class Fixture implements AfterEachCallback {
         return closing(SentinelGroup.start());
     }
 
+    SentinelGroup steadyGroup(String... settings) {
+        assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
+        return closing(SentinelGroup.startSteady(settings));
+    }
+
     Store store(String url) {
-        return closing(service(url).store(Duration.ofSeconds(8)));
+        return closing(service(url).store(Duration.ofSeconds(20)));
     }
 
     @Override

@@ -50,10 +50,15 @@ class LostWritesTest {
         return highlander;
     }
 
-    private void assertTakeover(Locks successor) throws InterruptedException {
+    private void assertTakeover(Locks successor, String... warnings) throws InterruptedException {
         assertThat(List.of(next(events), next(events))).containsExactly("a ended", "b began");
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
-        assertThat(successor.condition().problem()).map(Problem::code).contains("RECORDS_MAY_BE_OLD");
+        Fixture.await(() -> successor
+                .condition()
+                .problem()
+                .map(Problem::code)
+                .filter(List.of(warnings)::contains)
+                .isPresent());
     }
 
     @Test
@@ -69,7 +74,7 @@ class LostWritesTest {
         wire.silence();
         server.command("FLUSHALL");
 
-        assertTakeover(b);
+        assertTakeover(b, "RECORDS_MAY_BE_OLD");
     }
 
     @Test
@@ -91,7 +96,7 @@ class LostWritesTest {
         Locks b = open("b", server.url());
         run("b", b);
 
-        assertTakeover(b);
+        assertTakeover(b, "RECORDS_MAY_BE_OLD");
     }
 
     @Test
@@ -107,7 +112,8 @@ class LostWritesTest {
 
         group.cutOff(old);
 
-        assertTakeover(b);
+        // The second warning replaces the first if b reaches the new primary before its replica does.
+        assertTakeover(b, "RECORDS_MAY_BE_OLD", "REPLICA_ATTACHED");
         assertThat(old.info("role")).isEqualTo("master");
         assertThat(a.condition().isReached()).isFalse();
     }

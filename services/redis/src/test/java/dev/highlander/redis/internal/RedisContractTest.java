@@ -22,7 +22,7 @@ class RedisContractTest extends LocksContract {
 
     @BeforeAll
     static void start() {
-        server = SHARED.server();
+        server = SHARED.server(Fixture.MANY_DATABASES);
     }
 
     @AfterAll
@@ -32,12 +32,17 @@ class RedisContractTest extends LocksContract {
 
     @Override
     protected Locks open(String node, Namespace namespace) {
-        return Fixture.open(server.url().replace("?", "/" + database + "?"), node, namespace);
+        return Fixture.openForContract(server.url().replace("?", "/" + database + "?"), node, namespace);
     }
 
     @Override
     protected Duration patience() {
         return Fixture.PATIENCE;
+    }
+
+    @Override
+    protected int turns() {
+        return 10;
     }
 
     @Override

@@ -13,9 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The rights, the memory and the expiry of stored output. The contract covers the output itself. */
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 class RedisOutputsTest {
     private static final Key KEY = Key.of("night backup");
     private static final String NAME = "highlander-output:default:night+backup";

@@ -156,7 +156,7 @@ class RedisStoreTest {
 
         wire.silence();
 
-        assertThat(failure(() -> store.list(LOCKS))).hasMessageContaining("did not answer in time");
+        assertThat(failure(() -> store.list(LOCKS)).problem().code()).isEqualTo("UNREACHABLE");
     }
 
     private void follow(Store store) {

@@ -7,11 +7,11 @@ import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class SentinelContractTest extends LocksContract {
     private static final Fixture SHARED = new Fixture();
@@ -21,7 +21,7 @@ class SentinelContractTest extends LocksContract {
 
     @BeforeAll
     static void start() {
-        group = SHARED.group();
+        group = SHARED.steadyGroup(Fixture.MANY_DATABASES);
     }
 
     @AfterAll
@@ -31,11 +31,16 @@ class SentinelContractTest extends LocksContract {
 
     @Override
     protected Locks open(String node, Namespace namespace) {
-        return Fixture.open(group.url().replace("?", "/" + database + "?"), node, namespace);
+        return Fixture.openForContract(group.url().replace("?", "/" + database + "?"), node, namespace);
     }
 
     @Override
     protected Duration patience() {
         return Fixture.PATIENCE;
+    }
+
+    @Override
+    protected int turns() {
+        return 10;
     }
 }

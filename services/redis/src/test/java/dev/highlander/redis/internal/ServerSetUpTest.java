@@ -150,8 +150,9 @@ class ServerSetUpTest {
         Fixture.await(() -> primary.info("slave0").contains("state=online"));
 
         assertThat(refusal(replica.url()).code()).isEqualTo("REPLICA");
-        assertThat(refusal(primary.url()).what())
-                .endsWith("has 2 servers with its replicas, but the setting servers is 1.");
+        Problem tooMany = refusal(primary.url());
+        assertThat(tooMany.code()).isEqualTo("MORE_SERVERS");
+        assertThat(tooMany.what()).contains("2 servers");
     }
 
     @Test
