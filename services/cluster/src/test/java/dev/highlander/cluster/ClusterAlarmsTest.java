@@ -15,8 +15,11 @@ import org.jgroups.JChannel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A mistake that leads to a second cluster is logged once, with a remedy. */
+@Tag("thorough")
+@Isolated("reads the log")
 class ClusterAlarmsTest {
     private final String cluster = "alarms-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(2);
@@ -41,7 +44,7 @@ class ClusterAlarmsTest {
         return ClusterLocks.builder()
                 .bind("127.0.0.1:" + ports.get(index))
                 .peers("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1))
-                .timings(Loopback.FAST)
+                .timings(Loopback.PATIENT)
                 .node(Node.named("node-" + index))
                 .join(cluster);
     }
@@ -57,21 +60,11 @@ class ClusterAlarmsTest {
     }
 
     @Test
-    void a_node_that_finds_none_of_its_peers_says_so() {
-        open();
-
-        awaitAlarm("ALONE");
-
-        assertThat(of("ALONE")).isEqualTo(1);
-        assertThat(alarms.texts).anyMatch(alarm -> alarm.contains("127.0.0.1:" + ports.get(1)));
-    }
-
-    @Test
     void a_node_whose_discovery_finds_nobody_says_so_in_its_condition_too() {
         ClusterLocks locks = ClusterLocks.builder()
                 .bind("127.0.0.1:" + ports.get(0))
                 .discovery(() -> Stack.list(List.of()))
-                .timings(Loopback.FAST)
+                .timings(Loopback.PATIENT)
                 .join(cluster);
         opened.add(locks);
 
@@ -84,10 +77,11 @@ class ClusterAlarmsTest {
     }
 
     @Test
-    @Tag("thorough")
-    void a_node_that_all_others_have_left_says_so_until_one_is_back() {
+    void a_node_says_that_it_is_alone_until_a_peer_comes_and_again_when_that_has_left() {
         ClusterLocks stays = open();
         awaitCondition(stays, "ALONE");
+        assertThat(of("ALONE")).isEqualTo(1);
+        assertThat(alarms.texts).anyMatch(alarm -> alarm.contains("127.0.0.1:" + ports.get(1)));
         try (ClusterLocks passes = open(1)) {
             Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> passes.members() == 2);
             Awaitility.await()
@@ -116,7 +110,7 @@ class ClusterAlarmsTest {
                 "later",
                 Stack.tcp(here, ports.get(1), 0, Stack.list(List.of(new InetSocketAddress(here, ports.get(0))))),
                 null,
-                Loopback.FAST,
+                Loopback.PATIENT,
                 problem -> {});
         opened.add(later);
         later.connect(cluster);
@@ -136,14 +130,13 @@ class ClusterAlarmsTest {
 
     /** The filter that splits this network stands above the check for a second cluster. */
     @Test
-    @Tag("thorough")
     void two_clusters_of_one_name_that_hear_each_other_and_do_not_become_one_are_named() {
         Loopback network = new Loopback();
         List<ClusterLocks> both = new ArrayList<>();
-        for (String name : List.of("one", "other")) {
+        for (String name : List.of("north", "south")) {
             ClusterLocks locks = ClusterLocks.builder()
                     .transport(network.transport(name))
-                    .timings(Loopback.FAST)
+                    .timings(Loopback.withSilence(Duration.ofSeconds(8)))
                     .node(Node.named(name))
                     .join(cluster);
             opened.add(locks);
@@ -156,9 +149,9 @@ class ClusterAlarmsTest {
                 .until(() -> both.stream().allMatch(locks -> locks.members() == 2));
         assertThat(of("SECOND_CLUSTER")).isZero();
 
-        network.split(List.of("one"), List.of("other"));
+        network.split(List.of("north"), List.of("south"));
 
         awaitAlarm("SECOND_CLUSTER");
-        assertThat(alarms.texts).anyMatch(alarm -> alarm.contains("other") || alarm.contains("one"));
+        assertThat(alarms.texts).anyMatch(alarm -> alarm.contains("north") || alarm.contains("south"));
     }
 }

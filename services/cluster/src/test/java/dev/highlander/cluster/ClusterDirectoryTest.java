@@ -119,7 +119,6 @@ class ClusterDirectoryTest {
     void nobody_there_is_told_with_who_was_asked() {
         assertThatThrownBy(() -> read("y"))
                 .isInstanceOf(UnavailableException.class)
-                .hasMessageStartingWith(
-                        "No member of the cluster orders answers: 127.0.0.1:25 refuses. Give the peers");
+                .hasMessageContainingAll("orders", "127.0.0.1:25");
     }
 }

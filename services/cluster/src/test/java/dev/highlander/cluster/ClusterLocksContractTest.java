@@ -6,8 +6,12 @@ import dev.highlander.lock.Node;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
 import java.util.UUID;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The contract of lock services, on a network inside this JVM. */
+@Execution(ExecutionMode.CONCURRENT)
 final class ClusterLocksContractTest extends LocksContract {
     private final String cluster = "contract-" + UUID.randomUUID();
     private final Loopback network = new Loopback();
@@ -24,11 +28,19 @@ final class ClusterLocksContractTest extends LocksContract {
 
     @Override
     protected Locks open(String node, Namespace namespace) {
-        return ClusterLocks.builder()
+        ClusterLocks locks = ClusterLocks.builder()
                 .transport(network.transport(node))
                 .timings(Loopback.PATIENT)
                 .namespace(namespace)
                 .node(Node.named(node))
                 .join(cluster);
+        // Without a quorum, nodes that start together on a busy machine may each form a cluster and grant the same key.
+        Awaitility.await()
+                .atMost(patience())
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> locks.members() > 0);
+        return locks;
     }
 }

@@ -5,31 +5,23 @@ import static dev.highlander.cluster.Cast.WRONG_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.lock.Claim;
-import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
-import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.Loss;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Node;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jgroups.JChannel;
@@ -39,21 +31,24 @@ import org.jgroups.Receiver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes with real sockets. */
 @Tag("thorough")
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
+@Execution(ExecutionMode.CONCURRENT)
 class ClusterOverTcpTest {
     private static final Key KEY = Key.of("job");
 
-    /** A node waits for five seconds before it runs anything alone. The other nodes search many times meanwhile. */
+    /** A node waits for ten seconds before it runs anything alone, so that others find it even on a busy machine. */
     private static final Timings SLOW_START = new Timings(
-            Duration.ofMillis(2000),
+            Duration.ofSeconds(30),
             Duration.ofMillis(400),
             Duration.ofMillis(300),
             Duration.ofMillis(100),
-            Duration.ofMillis(2500),
-            Duration.ofMillis(1000));
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(1));
 
     private final String cluster = "tcp-" + UUID.randomUUID();
     private final List<ClusterLocks> opened = new ArrayList<>();
@@ -80,45 +75,8 @@ class ClusterOverTcpTest {
         return locks;
     }
 
-    /** Waits for the next hold. */
-    private static final class Waiter implements Claimant {
-        private final BlockingQueue<Hold> startable = new LinkedBlockingQueue<>();
-        private final List<Hold> holds = new CopyOnWriteArrayList<>();
-        private final Claim claim;
-
-        Waiter(ClusterLocks locks) {
-            claim = locks.claim(KEY, this);
-        }
-
-        @Override
-        public void granted(Hold hold) {
-            holds.add(hold);
-        }
-
-        @Override
-        public void startable(Hold hold) {
-            startable.add(hold);
-        }
-
-        @Override
-        public void lost(Hold hold, Loss why) {
-            hold.release();
-        }
-
-        void leave() {
-            claim.withdraw();
-            holds.forEach(Hold::release);
-        }
-
-        Hold await() throws InterruptedException {
-            Hold hold = startable.poll(120, TimeUnit.SECONDS);
-            assertThat(hold).as("granted within a minute").isNotNull();
-            return hold;
-        }
-    }
-
     private Waiter claim(ClusterLocks locks) {
-        Waiter waiter = new Waiter(locks);
+        Waiter waiter = new Waiter(locks, KEY);
         waiters.add(waiter);
         return waiter;
     }
@@ -128,76 +86,6 @@ class ClusterOverTcpTest {
                 .atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(20))
                 .until(what);
-    }
-
-    @Test
-    void nodes_with_the_same_secret_find_each_other_and_hand_keys_over() throws Exception {
-        ClusterLocks a = open(builder(0).secret(SECRET));
-        await(() -> a.members() == 1);
-        ClusterLocks b = open(builder(1).secret(SECRET));
-        await(() -> a.members() == 2 && b.members() == 2);
-        Waiter first = claim(a);
-        Hold hold = first.await();
-        Waiter second = claim(b);
-
-        first.leave();
-
-        assertThat(second.await().token()).isGreaterThan(hold.token());
-    }
-
-    @Test
-    void a_node_with_another_secret_is_not_let_in() throws Exception {
-        ClusterLocks a = open(builder(0).secret(SECRET));
-        await(() -> a.members() == 1);
-        Hold hold = claim(a).await();
-
-        ClusterLocks stranger = open(builder(1).secret(WRONG_SECRET));
-        await(() -> stranger.members() == 1);
-        ClusterLocks b = open(builder(2).secret(SECRET));
-        await(() -> a.members() == 2 && b.members() == 2);
-
-        assertThat(stranger.members()).isEqualTo(1);
-        assertThat(a.holder(KEY)
-                        .toCompletableFuture()
-                        .get(120, TimeUnit.SECONDS)
-                        .orElseThrow()
-                        .node())
-                .isEqualTo("node-0");
-        assertThat(hold.deadBy()).isGreaterThan(a.time().nanos());
-    }
-
-    @Test
-    void random_bytes_on_the_port_disturb_nobody() throws Exception {
-        ClusterLocks a = open(builder(0).secret(SECRET));
-        await(() -> a.members() == 1);
-        Waiter first = claim(a);
-        Hold hold = first.await();
-        Random random = new Random(3);
-        for (int i = 0; i < 200; i++) {
-            byte[] bytes = new byte[1 + random.nextInt(2000)];
-            random.nextBytes(bytes);
-            if (i % 3 == 0) {
-                System.arraycopy(
-                        new byte[] {0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff},
-                        0,
-                        bytes,
-                        0,
-                        Math.min(4, bytes.length));
-            }
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(0));
-                    OutputStream out = socket.getOutputStream()) {
-                out.write(bytes);
-            } catch (IOException e) {
-                // The node may close the connection first.
-            }
-        }
-
-        ClusterLocks b = open(builder(1).secret(SECRET));
-        await(() -> a.members() == 2 && b.members() == 2);
-        assertThat(hold.deadBy()).isGreaterThan(a.time().nanos());
-        Waiter second = claim(b);
-        first.leave();
-        second.await();
     }
 
     @Test
@@ -242,26 +130,51 @@ class ClusterOverTcpTest {
         }
     }
 
-    /** A headless service has one port, and the address of each running node. */
+    /** The copies of a service in Docker Compose share one name, and each copy may get its own address first. */
     @Test
-    void nodes_find_each_other_by_a_name_that_is_looked_up_each_time() throws Exception {
-        List<String> addresses = new CopyOnWriteArrayList<>();
-        String service = "nodes:" + ports.get(0);
-        ClusterLocks a = open(ClusterLocks.builder()
-                .bind("127.0.0.1:" + ports.get(0))
-                .dns(service)
-                .lookup(name -> lookUp(name, addresses))
-                .timings(Loopback.PATIENT));
-        await(() -> a.members() == 1);
-        addresses.add("127.0.0.1");
+    void nodes_that_share_the_name_of_their_peer_find_each_other() {
+        for (List<String> ownFirst : List.of(List.of("127.0.0.2", "127.0.0.3"), List.of("127.0.0.3", "127.0.0.2"))) {
+            open(ClusterLocks.builder()
+                    .bind(ownFirst.get(0) + ":" + ports.get(0))
+                    .peers("relay:" + ports.get(0))
+                    .lookup(name -> lookUp(name, ownFirst))
+                    .timings(Loopback.PATIENT));
+        }
 
-        ClusterLocks b = open(ClusterLocks.builder()
-                .bind("127.0.0.2:" + ports.get(0))
-                .dns(service)
-                .lookup(name -> lookUp(name, addresses))
-                .timings(Loopback.PATIENT));
+        await(() -> opened.stream().allMatch(locks -> locks.members() == 2));
+    }
 
-        await(() -> a.members() == 2 && b.members() == 2);
+    /** A name without addresses does not show that a node is alone, because a headless service lists its pods late. */
+    @Test
+    void nodes_whose_name_has_no_address_yet_run_nothing_and_then_one_copy() {
+        List<String> both = List.of("127.0.0.2", "127.0.0.3");
+        List<String> listed = new CopyOnWriteArrayList<>();
+        for (String address : both) {
+            claim(open(ClusterLocks.builder()
+                    .bind(address + ":" + ports.get(0))
+                    .dns("relay.invalid:" + ports.get(0))
+                    .lookup(name -> lookUp(name, listed))
+                    .timings(SLOW_START)));
+        }
+        await(() -> opened.stream().map(ClusterLocks::condition).allMatch(ClusterOverTcpTest::waitsForItsName));
+        assertThat(starts()).isZero();
+
+        listed.addAll(both);
+
+        await(() -> opened.stream().allMatch(locks -> locks.members() == 2) && starts() > 0);
+        assertThat(starts()).isOne();
+    }
+
+    private static boolean waitsForItsName(Condition condition) {
+        return condition.phase() == Condition.Phase.CONNECTING
+                && condition
+                        .problem()
+                        .filter(problem -> problem.code().equals("NOT_LISTED"))
+                        .isPresent();
+    }
+
+    private int starts() {
+        return waiters.stream().mapToInt(waiter -> waiter.startable.size()).sum();
     }
 
     private static InetAddress[] lookUp(String name, List<String> addresses) throws UnknownHostException {
@@ -325,44 +238,6 @@ class ClusterOverTcpTest {
     }
 
     @Test
-    void settings_that_contradict_each_other_are_refused_at_once() {
-        assertThatThrownBy(() -> ClusterLocks.builder().bind("0.0.0.0:7800").join("c"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Other nodes can't connect");
-        assertThatThrownBy(() -> ClusterLocks.builder().bind("192.0.2.1:7800").join("c"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("secret");
-        assertThatThrownBy(() -> ClusterLocks.builder().dns("nodes").join("c"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("bind(");
-        assertThatThrownBy(() -> ClusterLocks.builder()
-                        .bind("127.0.0.1:7800")
-                        .dns("nodes")
-                        .peers("127.0.0.1:7801")
-                        .join("c"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("one of");
-        assertThatThrownBy(() -> ClusterLocks.builder().peers("10.0.0.1:7800").join("c"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("bind(");
-        assertThatThrownBy(() -> ClusterLocks.builder()
-                        .lease(Lease.of(Duration.ofSeconds(30)))
-                        .join("c"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("quorum");
-        assertThatThrownBy(() -> ClusterLocks.builder().peers("host:port"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("host:port");
-        assertThatThrownBy(() -> ClusterLocks.builder().peers(Collections.nCopies(8000, "127.0.0.1:7801")))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("8000")
-                .hasMessageContaining("100");
-        assertThatThrownBy(() -> ClusterLocks.builder().quorum(1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> ClusterLocks.builder().secret("short")).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> ClusterLocks.join(" ")).isInstanceOf(IllegalArgumentException.class);
-    }
-
-    @Test
     void somebody_outside_learns_who_holds_what_and_becomes_no_member() throws Exception {
         ClusterLocks first = open(builder(0).secret(SECRET));
         claim(first).await();
@@ -403,5 +278,26 @@ class ClusterOverTcpTest {
         assertThat(heard).containsExactly("question", "answer");
         assertThat(views).isEmpty();
         assertThat(waiter.startable).isEmpty();
+    }
+
+    /** The quorum makes the first node ready, and so calls its listener, when the second one joins. */
+    @Test
+    void a_listener_that_blocks_on_the_coordinator_keeps_no_key_from_the_others() throws Exception {
+        Lease lease = Lease.of(Duration.ofSeconds(4));
+        Semaphore mayReturn = new Semaphore(0);
+        ClusterLocks first = open(builder(0).quorum(2).lease(lease));
+        await(() -> first.members() == 1);
+        first.listen(condition -> {
+            mayReturn.acquireUninterruptibly();
+            mayReturn.release();
+        });
+        try {
+            ClusterLocks second = open(builder(1).quorum(2).lease(lease));
+            await(mayReturn::hasQueuedThreads);
+
+            claim(second).await();
+        } finally {
+            mayReturn.release();
+        }
     }
 }

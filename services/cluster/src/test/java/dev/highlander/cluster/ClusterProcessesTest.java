@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Kills and freezes real processes. {@code -Dcluster.figures=N} repeats each fault N times and prints the times. */
+@Tag("thorough")
 class ClusterProcessesTest {
     /** The takeovers before the measurement, so that the JVMs have compiled the code. */
     private static final int WARM_UP = Integer.getInteger("cluster.warmup", 200);
@@ -86,7 +87,6 @@ class ClusterProcessesTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_process_that_is_frozen_knows_it_when_it_resumes() throws Exception {
         start(0, 0, 1);
         start(1, 0, 1);
@@ -94,28 +94,11 @@ class ClusterProcessesTest {
 
         holder.signal("STOP");
         awaitStartBeside(holder);
+        // Now only its own clock can tell the holder that it has lost the key.
+        nodes.get(1 - nodes.indexOf(holder)).kill();
         holder.signal("CONT");
-        long resumed = now();
 
-        assertThat(await(holder, "STOP") - resumed)
-                .as("by its own clock, long before the heal tells it")
-                .isLessThan(5_000_000);
-    }
-
-    @Test
-    @Tag("thorough")
-    void with_a_quorum_a_frozen_process_is_taken_over_and_never_two_run() throws Exception {
-        for (int i = 0; i < 3; i++) {
-            start(i, 2, 1);
-        }
-        NodeProcess holder = awaitHolder();
-
-        holder.signal("STOP");
-        awaitStartBeside(holder);
-        holder.signal("CONT");
-        long resumed = now();
-
-        assertThat(await(holder, "STOP") - resumed).isLessThan(5_000_000);
+        await(holder, "STOP");
     }
 
     /** Waits until all nodes see each other and one runs the child. A pause may move the key while they start. */

@@ -32,14 +32,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Real nodes on a network that splits and heals. */
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 class ClusterSplitsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /** Tests count terms and conflicts, so a pause of the machine must not end a lease. Each split takes this long. */
-    private static final Duration SILENCE = Duration.ofSeconds(5);
+    private static final Duration SILENCE = Duration.ofSeconds(12);
 
     /** {@code -Dcluster.keys=500} sets the number of keys. */
     private static final int KEYS = Integer.getInteger("cluster.keys", 100);
@@ -133,7 +136,7 @@ class ClusterSplitsTest {
     }
 
     private static void await(Callable<Boolean> what) {
-        Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(what);
+        Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(what);
     }
 
     private long running(String key) {
@@ -144,7 +147,7 @@ class ClusterSplitsTest {
     private Running awaitRunner(String key) {
         return Awaitility.await()
                 .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(20))
+                .pollInterval(Duration.ofMillis(100))
                 .until(() -> nodes.stream().filter(node -> node.runs(key)).toList(), running -> running.size() == 1)
                 .get(0);
     }
@@ -154,44 +157,10 @@ class ClusterSplitsTest {
     }
 
     @Test
-    void nodes_find_each_other_and_one_runs_the_child() {
-        nodes(3, 0).forEach(node -> node.start("job"));
-
-        await(() -> running("job") == 1);
-
-        assertThat(nodes.get(0).locks.guarantee().neverTwo()).isFalse();
-        await(() -> nodes.get(2)
-                .locks
-                .holder(Key.of("job"))
-                .toCompletableFuture()
-                .get()
-                .isPresent());
-    }
-
-    @Test
-    void when_the_holder_stops_one_of_the_others_takes_over() {
-        nodes(3, 0).forEach(node -> node.start("job"));
-        Running first = awaitRunner("job");
-
-        first.close();
-        nodes.remove(first);
-
-        await(() -> running("job") == 1);
-    }
-
-    @Test
     void each_side_runs_one_and_after_the_heal_the_oldest_goes_on_and_both_are_told() {
-        for (int worlds = 1; !isHealedUndisturbed(); worlds++) {
-            assertThat(worlds).as("worlds in which a node lost its lease").isLessThan(10);
-            nodes.forEach(Running::close);
-            nodes.clear();
-        }
-    }
-
-    /** Returns false if a node has stood still for longer than its lease, as on a busy machine. It loses its key then. */
-    private boolean isHealedUndisturbed() {
         nodes(4, 0).forEach(node -> node.start("job"));
         Running oldest = awaitRunner("job");
+        assertThat(oldest.locks.guarantee().neverTwo()).isFalse();
         List<Running> others = nodes.stream().filter(node -> node != oldest).toList();
         List<Running> there = others.subList(0, 2);
         List<Running> here = List.of(oldest, others.get(2));
@@ -202,14 +171,10 @@ class ClusterSplitsTest {
         Running loser = there.get(0).runs("job") ? there.get(0) : there.get(1);
         network.heal();
 
-        await(() -> hasExpired()
-                || (running("job") == 1
-                        && loser.stoppedFor(Reason.CONFLICT) == 1
-                        && loser.overlaps.size() == 1
-                        && oldest.overlaps.size() == 1));
-        if (hasExpired()) {
-            return false;
-        }
+        await(() -> running("job") == 1
+                && loser.stoppedFor(Reason.CONFLICT) == 1
+                && loser.overlaps.size() == 1
+                && oldest.overlaps.size() == 1);
         assertThat(oldest.runs("job")).as("the winner goes on").isTrue();
         assertThat(oldest.stoppedFor(Reason.CONFLICT)).as("undisturbed").isZero();
         Overlap receipt = oldest.overlaps.element();
@@ -220,11 +185,6 @@ class ClusterSplitsTest {
         oldest.close();
         nodes.remove(oldest);
         await(() -> running("job") == 1);
-        return true;
-    }
-
-    private boolean hasExpired() {
-        return nodes.stream().anyMatch(node -> node.stoppedFor(Reason.EXPIRED) > 0);
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code -Dexplore=nodes,spares,quorum,steps,views,faults,ends,underWay,leaves} sets another size.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("thorough")
 class ExplorationTest {
     private static final String OTHER = System.getProperty("explore");
     /** {@code -Pdrills} explores the larger bounds. */
@@ -41,14 +42,12 @@ class ExplorationTest {
     }
 
     @Test
-    @Tag("thorough")
     void another_view_and_a_fault() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         assertAllHappens(explore(config(LONG ? "3,0,2,6,1,1,0,6" : "3,0,2,5,1,1,0,6")), Move.CHILD_ENDS, Move.LEAVES);
     }
 
     @Test
-    @Tag("thorough")
     void two_more_views() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         assertAllHappens(
@@ -63,14 +62,12 @@ class ExplorationTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_fault_and_a_child_that_ends() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         assertAllHappens(explore(config("2,0,2,5,1,1,1,6")), Move.LEAVES);
     }
 
     @Test
-    @Tag("thorough")
     void the_same_with_one_that_comes() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         assertAllHappens(explore(config(LONG ? "2,1,2,5,1,1,1,6" : "2,1,2,4,1,1,1,6")), Move.LEAVES);
@@ -94,7 +91,6 @@ class ExplorationTest {
     }
 
     @ParameterizedTest
-    @Tag("thorough")
     @CsvSource({
         "3: trusts from the acknowledgement on, '3,0,2,7,1,1,0,6'",
         "5: extends a hold that is not confirmed, '3,0,2,6,1,1,0,6'",
@@ -114,7 +110,6 @@ class ExplorationTest {
     }
 
     @Test
-    @Tag("thorough")
     void one_that_says_goodbye() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         assertAllHappens(

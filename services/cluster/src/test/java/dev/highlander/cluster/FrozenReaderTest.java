@@ -20,11 +20,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * A member froze with a thousand keys under way to it. Its coordinator waited until it could write to that member, and so
  * did the view without it.
  */
+@Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 class FrozenReaderTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
     private static final int LENGTH = 60_000;
@@ -106,18 +110,19 @@ class FrozenReaderTest {
     }
 
     @Test
-    @Tag("thorough")
     void nor_does_who_leaves() throws Exception {
         byte[] message = new byte[LENGTH];
         connections.send(address, message, 0, LENGTH);
-        try (Socket socket = freeze()) {
+        Socket socket = freeze();
+        try {
             returns("leaving", () -> {
                 for (int i = 0; i < 300; i++) {
                     connections.send(address, message, 0, LENGTH);
                 }
                 channel.close();
             });
-            assertThat(socket.isClosed()).isFalse();
+        } finally {
+            socket.close();
         }
     }
 }

@@ -21,6 +21,7 @@ import org.awaitility.Awaitility;
 import org.jgroups.protocols.kubernetes.KUBE_PING;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code KUBE_PING} never asked the API server, since a hand-made stack of JGroups fills in its properties after {@code
  * init()}. The API server here is a mock on a loopback address.
  */
+@Tag("thorough")
 class KubernetesTest {
     private final String cluster = "pods-" + UUID.randomUUID();
     private final List<String> asked = new CopyOnWriteArrayList<>();

@@ -22,7 +22,7 @@ final class Loopback {
             Duration.ofMillis(1000));
 
     /** For tests in which no node falls silent. No busy machine pauses for so long. The lease is as long. */
-    static final Timings PATIENT = withSilence(Duration.ofSeconds(10));
+    static final Timings PATIENT = withSilence(Duration.ofSeconds(30));
 
     private final Map<String, DISCARD> filters = new ConcurrentHashMap<>();
 

@@ -171,6 +171,8 @@ class QuorumDrillTest {
         }
         await("another one works after " + fault, () -> working(hit) >= 0);
         takeovers.computeIfAbsent(fault, f -> new ArrayList<>()).add(nodes.get(working(hit)).workingSince - at);
+        // If a pause has moved the key early, the fault must still last until the others have noticed it.
+        await("a view without it", () -> nodes.get((hit + 1) % 3).members < 3);
         node.members = 0;
         long mended = now();
         switch (fault) {
@@ -189,7 +191,7 @@ class QuorumDrillTest {
     @Test
     void whoever_is_killed_frozen_or_cut_off_no_two_work_at_once() throws Exception {
         List<Fault> faults = FAULTS == null
-                ? List.of(Fault.CUT, Fault.TERMINATE)
+                ? List.of(Fault.CUT, Fault.FREEZE, Fault.TERMINATE)
                 : new Random(7)
                         .ints(FAULTS, 0, Fault.values().length)
                         .mapToObj(kind -> Fault.values()[kind])
@@ -207,7 +209,7 @@ class QuorumDrillTest {
 
     @Test
     void a_holder_keeps_its_key_when_a_frozen_standby_is_back() throws Exception {
-        leaseSeconds = 10; // A busy machine may delay an acknowledgement for seconds.
+        leaseSeconds = 16; // A busy machine may delay an acknowledgement for seconds.
         startAll(2);
         await("three members, one of which works", this::isWhole);
         Node holder = nodes.get(working(-1));
@@ -228,6 +230,7 @@ class QuorumDrillTest {
 
     @Test
     void a_holder_in_a_crash_loop_is_taken_over_while_it_comes_and_goes() throws Exception {
+        assumeTrue(FAULTS != null || "long".equals(System.getProperty("highlander.drills")), "with -Pdrills");
         // Several restarts fit into a settle, even on a busy machine. Each costs the start of a JVM.
         leaseSeconds = FAULTS == null ? 12 : 30;
         startAll(2);

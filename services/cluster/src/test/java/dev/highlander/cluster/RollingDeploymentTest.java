@@ -25,12 +25,24 @@ import java.util.concurrent.Semaphore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs on nodes with real sockets. A tick is due during each handover, and the successor has only just joined. */
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 class RollingDeploymentTest {
+    /** A newcomer that gets no answer in time forms a cluster of its own, and without a quorum it would run the jobs too. */
+    private static final Timings SLOW_JOIN = new Timings(
+            Duration.ofSeconds(30),
+            Duration.ofMillis(400),
+            Duration.ofMillis(300),
+            Duration.ofMillis(100),
+            Duration.ofMillis(300),
+            Duration.ofSeconds(8));
+
     private final String cluster = "rolling-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(4);
     private final List<ClusterLocks> nodes = new ArrayList<>();
@@ -106,8 +118,8 @@ class RollingDeploymentTest {
         ClusterBuilder builder = ClusterLocks.builder()
                 .bind("127.0.0.1:" + ports.get(nodes.size()))
                 .peers(ports.stream().map(port -> "127.0.0.1:" + port).toList())
-                .timings(Loopback.PATIENT)
-                .lease(Lease.of(Duration.ofSeconds(8)))
+                .timings(SLOW_JOIN)
+                .lease(Lease.of(Duration.ofSeconds(16)))
                 .node(Node.named("node-" + nodes.size()));
         nodes.add((quorum ? builder.quorum(2) : builder).join(cluster));
         return nodes.get(nodes.size() - 1);

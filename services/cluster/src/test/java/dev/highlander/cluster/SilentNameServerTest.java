@@ -10,12 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jgroups.JChannel;
 import org.jgroups.util.TimeScheduler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Names were looked up on the timer thread. When a name server did not answer, the node sent no heartbeats and noticed no
  * silent members.
  */
+@Tag("thorough")
 class SilentNameServerTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 

@@ -16,18 +16,20 @@ import org.jspecify.annotations.Nullable;
 /** Each mutant lacks one safety rule. The names begin with the number of the rule in {@code proof/spec}. */
 final class SimMutants {
     /** The simulation rarely finds such a mutant. {@link ExplorationTest} or {@link TwoViewsInARowTest} does. */
-    static final int ONLY_EXPLORED = 0;
+    static final int ONLY_EXPLORED = -1;
+
+    private static final int MOST_SEEDS = 3000;
 
     private static final Map<String, Mutant> ALL = new LinkedHashMap<>();
 
-    /** {@code seeds} is the number of simulations within which the mutant must be found. */
-    record Mutant(SimOptions options, int seeds) {}
+    /** {@code seed} is that of a simulation that finds the mutant. */
+    record Mutant(SimOptions options, int seed) {}
 
     private SimMutants() {}
 
     static {
         SimOptions quorum = SimOptions.withQuorum();
-        add("2: acknowledges beats of any view", quorum, 1000, new MemberRules() {
+        add("2: acknowledges beats of any view", quorum, 244, new MemberRules() {
             @Override
             Timing timing(ClusterMessage message, @Nullable ViewId installed) {
                 return message instanceof Beat ? Timing.CURRENT : super.timing(message, installed);
@@ -38,19 +40,19 @@ final class SimMutants {
                 return true;
             }
         });
-        add("3: trusts its view instead of acknowledgements", quorum, 200, new MemberRules() {
+        add("3: trusts its view instead of acknowledgements", quorum, 9, new MemberRules() {
             @Override
             boolean isComplete(int acknowledgements, int needed, int members) {
                 return members >= needed;
             }
         });
-        add("3: starts at the grant, before a round", quorum, 2000, new MemberRules() {
+        add("3: starts at the grant, before a round", quorum, 9, new MemberRules() {
             @Override
             boolean startsAtGrant() {
                 return true;
             }
         });
-        add("3: trusts from the acknowledgement on", quorum, 2000, new MemberRules() {
+        add("3: trusts from the acknowledgement on", quorum, 49, new MemberRules() {
             @Override
             Moment trustFrom(Moment sent, Moment acknowledged) {
                 return acknowledged;
@@ -73,7 +75,7 @@ final class SimMutants {
                 return true;
             }
         });
-        add("5: a confirmation permits a start", quorum, 2000, new MemberRules() {
+        add("5: a confirmation permits a start", quorum, 5, new MemberRules() {
             @Override
             boolean outlivesView(Stage stage) {
                 return true;
@@ -84,7 +86,7 @@ final class SimMutants {
                 return stage == Stage.STARTING ? Stage.RUNNING : stage;
             }
         });
-        add("6: grants as soon as enough have reported", quorum, 200, new RegistryRules() {
+        add("6: grants as soon as enough have reported", quorum, 0, new RegistryRules() {
             @Override
             long settledAt(long quorateAt, long settle, long installedAt) {
                 return quorateAt;
@@ -96,13 +98,13 @@ final class SimMutants {
                 return quorateAt == NEVER ? NEVER : Math.max(quorateAt, installedAt + settle);
             }
         });
-        add("6: the shortcut by the view before alone", quorum, 3000, new MemberRules() {
+        add("6: the shortcut by the view before alone", quorum, 50, new MemberRules() {
             @Override
             PossibleHolders possibleHolders(boolean sinceOpenView, List<Peer> members, List<Peer> lastView) {
                 return new PossibleHolders(!lastView.isEmpty(), lastView);
             }
         });
-        add("6: the shortcut where no view is known to have been open", quorum, 3000, new RegistryRules() {
+        add("6: the shortcut where no view is known to have been open", quorum, 270, new RegistryRules() {
             @Override
             boolean isEveryHolderKnown(Collection<PossibleHolders> reported, Set<Peer> reporters) {
                 return reported.stream().allMatch(each -> reporters.containsAll(each.members()));
@@ -114,13 +116,13 @@ final class SimMutants {
                 return List.of();
             }
         });
-        add("6: continues the settle although a holder is gone", quorum, 1000, new RegistryRules() {
+        add("6: continues the settle although a holder is gone", quorum, 0, new RegistryRules() {
             @Override
             boolean isHolderMissing(Set<Peer> previousHolders, Set<Peer> reporters) {
                 return false;
             }
         });
-        add("6: continues the settle of any earlier view", quorum, 1000, new RegistryRules() {
+        add("6: continues the settle of any earlier view", quorum, 19, new RegistryRules() {
             @Override
             boolean continuesSettle(ViewId previous, ViewId next) {
                 return true;
@@ -132,7 +134,7 @@ final class SimMutants {
                 return false;
             }
         });
-        add("7: obeys grants of an older view", quorum, 2000, new MemberRules() {
+        add("7: obeys grants of an older view", quorum, 12, new MemberRules() {
             @Override
             Timing timing(ClusterMessage message, @Nullable ViewId installed) {
                 Timing timing = super.timing(message, installed);
@@ -144,38 +146,38 @@ final class SimMutants {
                 return true;
             }
         });
-        add("8: lets one of two holders go on", quorum.afterTheFact(), 1000, new RegistryRules() {
+        add("8: lets one of two holders go on", quorum.afterTheFact(), 0, new RegistryRules() {
             @Override
             boolean letsOneOfTwoContinue(boolean hasQuorum) {
                 return true;
             }
         });
         SimOptions calm = SimOptions.calm();
-        add("a new registry does not know what runs", calm, 100, new RegistryRules() {
+        add("a new registry does not know what runs", calm, 0, new RegistryRules() {
             @Override
             List<ReportedTerm> kept(List<ReportedTerm> reported) {
                 return List.of();
             }
         });
-        add("does not wait for others", calm, 100, new RegistryRules() {
+        add("does not wait for others", calm, 0, new RegistryRules() {
             @Override
             long grantsFrom(long mayGrantAloneFrom, long installedAt) {
                 return installedAt;
             }
         });
-        add("grants before all have reported", calm, 500, new RegistryRules() {
+        add("grants before all have reported", calm, 0, new RegistryRules() {
             @Override
             boolean isComplete(int reporters, int members) {
                 return true;
             }
         });
-        add("takes back a grant that is under way", calm, 2000, new RegistryRules() {
+        add("takes back a grant that is under way", calm, 33, new RegistryRules() {
             @Override
             boolean isUnderWay(long grants, long received) {
                 return false;
             }
         });
-        add("a loser that goes on", SimOptions.withoutQuorum(), 100, new MemberRules() {
+        add("a loser that goes on", SimOptions.withoutQuorum(), 9, new MemberRules() {
             @Override
             boolean stopsWhenRevoked() {
                 return false;
@@ -188,12 +190,12 @@ final class SimMutants {
         });
     }
 
-    private static void add(String name, SimOptions options, int seeds, MemberRules member) {
-        ALL.put(name, new Mutant(options.with(new Rules(member, new RegistryRules())), seeds));
+    private static void add(String name, SimOptions options, int seed, MemberRules member) {
+        ALL.put(name, new Mutant(options.with(new Rules(member, new RegistryRules())), seed));
     }
 
-    private static void add(String name, SimOptions options, int seeds, RegistryRules registry) {
-        ALL.put(name, new Mutant(options.with(new Rules(new MemberRules(), registry)), seeds));
+    private static void add(String name, SimOptions options, int seed, RegistryRules registry) {
+        ALL.put(name, new Mutant(options.with(new Rules(new MemberRules(), registry)), seed));
     }
 
     static Map<String, Mutant> all() {
@@ -218,13 +220,15 @@ final class SimMutants {
         });
     }
 
-    static @Nullable String firstViolation(SimOptions options, int seeds) {
-        for (long seed = 0; seed < seeds; seed++) {
-            String violation = Simulation.run(seed, options).violation();
+    /** Tries the known seed first. A change of the protocol may outdate it, and then this searches for another one and prints it. */
+    static @Nullable String violation(SimOptions options, int known) {
+        String violation = Simulation.run(known, options).violation();
+        for (int seed = 0; violation == null && seed < MOST_SEEDS; seed++) {
+            violation = Simulation.run(seed, options).violation();
             if (violation != null) {
-                return "seed " + seed + ": " + violation;
+                System.out.println("Replace the seed " + known + " by " + seed + ": " + violation);
             }
         }
-        return null;
+        return violation;
     }
 }

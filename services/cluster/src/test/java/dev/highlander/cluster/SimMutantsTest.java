@@ -15,10 +15,10 @@ class SimMutantsTest {
     @TestFactory
     Stream<DynamicTest> everyMistakeIsFound() {
         return SimMutants.all().entrySet().stream()
-                .filter(each -> each.getValue().seeds() != SimMutants.ONLY_EXPLORED)
+                .filter(each -> each.getValue().seed() != SimMutants.ONLY_EXPLORED)
                 .map(each -> DynamicTest.dynamicTest(each.getKey(), () -> {
-                    String found = SimMutants.firstViolation(
-                            each.getValue().options(), each.getValue().seeds());
+                    String found = SimMutants.violation(
+                            each.getValue().options(), each.getValue().seed());
                     System.out.println("Mutant: " + each.getKey() + ": " + found);
                     assertThat(found).isNotNull();
                 }));
@@ -33,7 +33,7 @@ class SimMutantsTest {
             }
         });
 
-        assertThat(SimMutants.firstViolation(options, 1000)).contains("came between");
+        assertThat(SimMutants.violation(options, 24)).contains("came between");
     }
 
     @Test
@@ -45,7 +45,7 @@ class SimMutantsTest {
             }
         });
 
-        assertThat(SimMutants.firstViolation(options, 1000)).contains("came between");
+        assertThat(SimMutants.violation(options, 126)).contains("came between");
     }
 
     // Each of these tests breaks an assumption. The simulation must notice that two copies run.
@@ -53,14 +53,13 @@ class SimMutantsTest {
     /** The settle allows for 10 %. */
     @Test
     void clocks_that_differ_beyond_the_assumption_are_found_out() {
-        assertThat(SimMutants.firstViolation(SimOptions.withQuorum().drift(0.4), 3000))
-                .isNotNull();
+        assertThat(SimMutants.violation(SimOptions.withQuorum().drift(0.4), 12)).isNotNull();
     }
 
     /** Rule 1 assumes that any two quorums share a member. */
     @Test
     void twice_as_many_members_as_the_quorum_are_found_out() {
-        assertThat(SimMutants.firstViolation(SimOptions.withQuorum().beyondTheQuorum(), 1000))
+        assertThat(SimMutants.violation(SimOptions.withQuorum().beyondTheQuorum(), 0))
                 .isNotNull();
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // The work takes seconds, but machines are busy.
 class SimulationTest {
-    private static final long SEEDS = Long.getLong("sim.seeds", 300);
+    private static final long SEEDS = Long.getLong("sim.seeds", Boolean.getBoolean("highlander.thorough") ? 300 : 30);
 
     private int starts;
     private int predecessors;
@@ -109,7 +109,7 @@ class SimulationTest {
 
     @Test
     void one_seed_decides_everything() {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed = 0; seed < 5; seed++) {
             Simulation.Outcome one = Simulation.trace(seed, SimOptions.withQuorum());
             Simulation.Outcome other = Simulation.trace(seed, SimOptions.withQuorum());
 

@@ -4,11 +4,8 @@ import static dev.highlander.cluster.Cast.SECRET;
 import static dev.highlander.cluster.Cast.WRONG_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.lock.Claim;
-import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
@@ -24,10 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -38,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,48 +41,18 @@ import org.junit.jupiter.params.provider.CsvSource;
  * has to work on undisturbed. {@code -Dcluster.strangers=SECONDS} sets the time; the default is one second.
  */
 @Tag("thorough")
+@Isolated("reads the log")
 class StrangersTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
+    private static final String CLUSTER = "orders";
     private static final int SECONDS = Integer.getInteger("cluster.strangers", 1);
     private static final byte[] REQUEST =
             "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    private final String cluster = "strangers-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(4);
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final List<Integer> views = new CopyOnWriteArrayList<>();
     private LoggedWarnings logged;
-
-    /** Keeps the key that it is granted. */
-    private static final class Holder implements Claimant {
-        private final BlockingQueue<Hold> holds = new LinkedBlockingQueue<>();
-        private final List<Loss> losses = new CopyOnWriteArrayList<>();
-        private final Claim claim;
-
-        Holder(ClusterLocks locks) {
-            claim = locks.claim(Key.of("job"), this);
-        }
-
-        @Override
-        public void granted(Hold hold) {}
-
-        @Override
-        public void startable(Hold hold) {
-            holds.add(hold);
-        }
-
-        @Override
-        public void lost(Hold hold, Loss why) {
-            losses.add(why);
-            hold.release();
-        }
-
-        Hold await() throws InterruptedException {
-            Hold hold = holds.poll(120, TimeUnit.SECONDS);
-            assertThat(hold).as("granted within a minute").isNotNull();
-            return hold;
-        }
-    }
 
     @BeforeEach
     void listen() {
@@ -109,7 +74,7 @@ class StrangersTest {
                 .secret(secret)
                 .timings(Loopback.PATIENT)
                 .node(Node.named("node-" + index))
-                .join(cluster);
+                .join(CLUSTER);
         opened.add(locks);
         return locks;
     }
@@ -125,7 +90,7 @@ class StrangersTest {
                 Loopback.PATIENT,
                 problem -> {});
         opened.add(channel);
-        channel.connect(cluster);
+        channel.connect(CLUSTER);
     }
 
     private static void send(int port, byte[] bytes) {
@@ -169,8 +134,8 @@ class StrangersTest {
         ClusterLocks one = open(0, SECRET);
         ClusterLocks other = open(1, SECRET);
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> one.members() == 2 && other.members() == 2);
-        Holder holder = new Holder(other);
-        Hold hold = holder.await();
+        Waiter holder = new Waiter(other, Key.of("job"));
+        holder.await();
 
         // Shortly after each view, all non-members are closed. That could decide one round, but not three in a row.
         AtomicInteger lastAddress = new AtomicInteger();
@@ -186,8 +151,7 @@ class StrangersTest {
 
         assertThat(holder.losses).isEmpty();
         assertThat(one.members()).isEqualTo(2);
-        holder.claim.withdraw();
-        hold.release();
+        holder.leave();
     }
 
     private static boolean isClosed(Socket socket) throws IOException {
@@ -206,9 +170,9 @@ class StrangersTest {
         ClusterLocks one = open(0, SECRET);
         ClusterLocks other = open(1, SECRET);
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> one.members() == 2 && other.members() == 2);
-        Holder holder = new Holder(one);
+        Waiter holder = new Waiter(one, Key.of("job"));
         Hold hold = holder.await();
-        Holder next = new Holder(other);
+        Waiter next = new Waiter(other, Key.of("job"));
         for (ClusterLocks each : List.of(one, other)) {
             // Listeners hear of a view after members() has changed, but before this answer.
             var unused = each.holder(Key.of("job")).toCompletableFuture().get(120, TimeUnit.SECONDS);
@@ -228,17 +192,15 @@ class StrangersTest {
         }
 
         System.out.println(
-                "Strangers: " + connections + " connections in " + SECONDS + " s, lines logged.texts: " + logged.texts);
+                "Strangers: " + connections + " connections in " + SECONDS + " s, lines logged: " + logged.texts);
         Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(this::assertBothNamedAStranger);
         assertThat(logged.texts)
                 .allMatch(line -> logged.texts.stream().filter(line::equals).count() <= 2, "once by each node");
         assertThat(holder.losses).isEmpty();
         assertThat(views).as("views meanwhile").isEmpty();
-        holder.claim.withdraw();
-        hold.release();
+        holder.leave();
         Hold taken = next.await();
         assertThat(taken.token()).isGreaterThan(hold.token());
-        next.claim.withdraw();
-        taken.release();
+        next.leave();
     }
 }

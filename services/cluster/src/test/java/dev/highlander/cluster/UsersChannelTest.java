@@ -3,10 +3,7 @@ package dev.highlander.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.lock.Claim;
-import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
-import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
@@ -40,53 +37,26 @@ import org.jgroups.protocols.FORK;
 import org.jgroups.protocols.UFC;
 import org.jgroups.protocols.pbcast.STATE;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * A user closed a channel before its locks. The node believed that it was still in the cluster, and without a quorum its
  * child ran on beside the next copy.
  */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 class UsersChannelTest {
     private static final Key KEY = Key.of("job");
+    private static final Timings TIMINGS = Loopback.withSilence(Duration.ofSeconds(15));
 
     private final String cluster = "users-" + UUID.randomUUID();
     private final Loopback network = new Loopback();
     private final List<JChannel> channels = new ArrayList<>();
     private final List<ClusterLocks> opened = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
-
-    /** Releases a lost hold at once. */
-    private static final class Waiter implements Claimant {
-        private final BlockingQueue<Hold> startable = new LinkedBlockingQueue<>();
-        private final BlockingQueue<Loss> losses = new LinkedBlockingQueue<>();
-        private final List<Hold> holds = new CopyOnWriteArrayList<>();
-        private final Claim claim;
-
-        Waiter(ClusterLocks locks, Key key) {
-            claim = locks.claim(key, this);
-        }
-
-        void leave() {
-            claim.withdraw();
-            holds.forEach(Hold::release);
-        }
-
-        @Override
-        public void granted(Hold hold) {
-            holds.add(hold);
-        }
-
-        @Override
-        public void startable(Hold hold) {
-            startable.add(hold);
-        }
-
-        @Override
-        public void lost(Hold hold, Loss why) {
-            losses.add(why);
-            hold.release();
-        }
-    }
 
     @AfterEach
     void closeAll() {
@@ -96,7 +66,7 @@ class UsersChannelTest {
     }
 
     private JChannel channel(String name) throws Exception {
-        JChannel channel = Stack.channel(name, network.transport(name).get(), null, Loopback.FAST, problem -> {});
+        JChannel channel = Stack.channel(name, network.transport(name).get(), null, TIMINGS, problem -> {});
         channels.add(channel);
         return channel.connect(cluster);
     }
@@ -104,7 +74,7 @@ class UsersChannelTest {
     private ClusterLocks open(JChannel channel) {
         ClusterLocks locks = ClusterLocks.builder()
                 .on(channel)
-                .timings(Loopback.FAST)
+                .timings(TIMINGS)
                 .node(Node.named(channel.getName()))
                 .join(cluster);
         opened.add(locks);
@@ -123,7 +93,7 @@ class UsersChannelTest {
 
     private static <T> T await(BlockingQueue<T> what) throws InterruptedException {
         T next = what.poll(120, TimeUnit.SECONDS);
-        assertThat(next).as("within twenty seconds").isNotNull();
+        assertThat(next).as("within two minutes").isNotNull();
         return next;
     }
 
@@ -209,7 +179,7 @@ class UsersChannelTest {
         BlockingQueue<byte[]> got = new LinkedBlockingQueue<>();
         List<JChannel> pair = new ArrayList<>();
         for (String name : List.of("one", "other")) {
-            JChannel channel = Stack.channel(name, network.transport(name).get(), null, Loopback.FAST, problem -> {});
+            JChannel channel = Stack.channel(name, network.transport(name).get(), null, TIMINGS, problem -> {});
             channels.add(channel);
             pair.add(channel);
             STATE transfer = new STATE();
@@ -246,7 +216,7 @@ class UsersChannelTest {
         UFC control = new UFC();
         for (int i = 0; i < 3; i++) {
             String name = "node-" + i;
-            JChannel channel = Stack.channel(name, network.transport(name).get(), null, Loopback.FAST, problem -> {});
+            JChannel channel = Stack.channel(name, network.transport(name).get(), null, TIMINGS, problem -> {});
             channels.add(channel);
             UFC own = i == 0 ? control : new UFC();
             channel.getProtocolStack()
@@ -306,10 +276,13 @@ class UsersChannelTest {
         one.close();
         FORK fork = below.getProtocolStack().findProtocol(FORK.class);
         List<LogRecord> said = new CopyOnWriteArrayList<>();
+        Thread test = Thread.currentThread();
         Handler listener = new StreamHandler() {
             @Override
             public synchronized void publish(LogRecord line) {
-                said.add(line);
+                if (Thread.currentThread().equals(test)) { // other tests log too
+                    said.add(line);
+                }
             }
         };
         Logger log = Logger.getLogger(FORK.class.getName());

@@ -23,9 +23,12 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A visitor could not tell which members had not answered, because it knew only the names of those that claim a key. */
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 class VisitorAndSilentMembersTest {
     private final String cluster = "silent-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(3);

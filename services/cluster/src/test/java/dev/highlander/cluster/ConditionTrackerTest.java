@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** A node logged that it was alone when it was the first to start, and kept silent when it lost the others months later. */
-class RecurringProblemsTest {
+/** A problem is logged once while it lasts, and again when it comes back. */
+@Isolated("reads the log")
+class ConditionTrackerTest {
     private static final Problem ALONE = Problems.alone("peers");
     private static final Problem NO_QUORUM = Problems.noQuorum(1, 2);
+    private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
     private final LoggedWarnings logged = new LoggedWarnings("dev.highlander.cluster");
     private final ConditionTracker troubles = new ConditionTracker();
@@ -23,12 +29,12 @@ class RecurringProblemsTest {
 
     @Test
     void a_node_that_is_alone_again_logs_it_again() {
-        troubles.alone(System.Logger.Level.ERROR, ALONE);
-        troubles.alone(System.Logger.Level.ERROR, ALONE);
+        troubles.alone(Level.ERROR, ALONE);
+        troubles.alone(Level.ERROR, ALONE);
         assertThat(logged.texts).containsExactly(ALONE.toString());
 
         Condition unused = troubles.condition(2, 0, Condition.ready());
-        troubles.alone(System.Logger.Level.ERROR, ALONE);
+        troubles.alone(Level.ERROR, ALONE);
 
         assertThat(logged.texts).containsExactly(ALONE.toString(), ALONE.toString());
     }
@@ -45,13 +51,36 @@ class RecurringProblemsTest {
     @Test
     void an_address_that_stays_taken_is_logged_once_until_the_node_has_joined() {
         Problem taken = Problems.cannotJoin("127.0.0.1:7800", "Address already in use");
-        troubles.alarm(System.Logger.Level.WARNING, taken, 0);
-        troubles.alarm(System.Logger.Level.WARNING, taken, 0);
+        troubles.alarm(Level.WARNING, taken, 0);
+        troubles.alarm(Level.WARNING, taken, 0);
         assertThat(logged.texts).containsExactly(taken.toString());
 
         troubles.joined();
-        troubles.alarm(System.Logger.Level.WARNING, taken, 0);
+        troubles.alarm(Level.WARNING, taken, 0);
 
         assertThat(logged.texts).containsExactly(taken.toString(), taken.toString());
+    }
+
+    @Test
+    void each_pair_of_holders_is_logged() {
+        Problem twoHolders = Problems.twoHolders(Cast.KEY, List.of());
+
+        troubles.alarm(Level.ERROR, twoHolders, 0);
+        troubles.alarm(Level.ERROR, twoHolders, 1);
+
+        assertThat(logged.texts).containsExactly(twoHolders.toString(), twoHolders.toString());
+    }
+
+    @Test
+    void a_stranger_is_logged_again_when_it_comes_back_after_a_while() {
+        Problem stranger = Problems.stranger("10.0.0.7");
+
+        for (long now = 0; now < 10 * MINUTE; now += MINUTE / 2) {
+            troubles.alarm(Level.ERROR, stranger, now);
+        }
+        assertThat(logged.texts).containsExactly(stranger.toString());
+
+        troubles.alarm(Level.ERROR, stranger, 11 * MINUTE);
+        assertThat(logged.texts).containsExactly(stranger.toString(), stranger.toString());
     }
 }

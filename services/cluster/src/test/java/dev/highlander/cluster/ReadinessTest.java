@@ -10,8 +10,8 @@ import dev.highlander.lock.Lease;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A node that saw a quorum was ready, even if too few of these members took part and it never got a key. */
-class ReadyButTakesNothingTest extends SteppedCluster {
+/** A member reports a problem whenever it could not get a key, even if it sees a quorum. */
+class ReadinessTest extends SteppedCluster {
     @Test
     void the_others_have_another_lease() {
         start(A);
@@ -50,5 +50,31 @@ class ReadyButTakesNothingTest extends SteppedCluster {
         claim(C, KEY);
         pass(5 * SETTLE);
         assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void the_refusal_lasts_while_the_coordinator_of_a_new_view_has_not_answered() {
+        refuseB();
+        loses = (from, to) -> from.equals(A);
+
+        view(A, B, C);
+
+        assertThat(problems).containsEntry(B, "LEASE_DIFFERS");
+    }
+
+    @Test
+    void the_refusal_ends_when_a_coordinator_accepts_the_member() {
+        refuseB();
+        view(C, B);
+
+        assertThat(problems).isEmpty();
+    }
+
+    private void refuseB() {
+        ClusterSettings other = new ClusterSettings(Lease.of(Duration.ofSeconds(20)), 2, Cast.SECOND);
+        start(A);
+        start(B, other);
+        start(C, other);
+        view(A, B);
     }
 }
