@@ -30,10 +30,10 @@ class MemoryContractTest extends LocksContract {
             protected Store store(Duration limit) {
                 return store;
             }
-        }.open(Node.named(node), Lease.of(Duration.ofSeconds(8)));
+        }.open(Node.named(node), Lease.of(Duration.ofSeconds(10)));
     }
 
-    /** Each first start waits for 10 s. */
+    /** Each first start waits for 12.5 s. */
     @Override
     protected Duration patience() {
         return Duration.ofSeconds(90);

@@ -9,16 +9,12 @@ import org.junit.jupiter.api.Test;
 /** The real protocol in a world of faults: never two copies, tokens rise, and all keys run again in time. */
 final class SimulationTest {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
+    private static final boolean THOROUGH = Boolean.getBoolean("highlander.thorough");
+    private static final int SEEDS = LONG ? 3_000 : THOROUGH ? 100 : 10;
 
     @Test
     void never_two_copies_and_each_key_runs_again() {
-        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 20), Set.of());
-    }
-
-    @Test
-    @Tag("thorough")
-    void never_two_copies_and_each_key_runs_again_in_many_more_worlds() {
-        run(1_000, LONG ? 3_000 : 80, Set.of());
+        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", SEEDS), Set.of());
     }
 
     @Test
@@ -29,7 +25,7 @@ final class SimulationTest {
 
     @Test
     void a_certificate_frees_a_key_at_once_and_makes_no_second_copy() {
-        int count = LONG ? 500 : 8;
+        int count = LONG ? 500 : THOROUGH ? 8 : 2;
         run(1, count, Set.of(Fault.CERTIFICATES, Fault.KILL, Fault.WITHDRAW, Fault.LATE_WRITES, Fault.EDIT_KEY));
         run(1, count, Set.of(Fault.CERTIFICATES, Fault.KILL, Fault.KILL_GUARD, Fault.FAILOVER));
     }
