@@ -87,4 +87,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>drills</id>
+      <properties>
+        <!-- Long drills have a lease of 1 s and check the times of takeovers, so each needs the machine for itself. -->
+        <test.options>-Djunit.jupiter.execution.parallel.enabled=false</test.options>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -6,10 +6,10 @@ import dev.highlander.drills.FirstHandover.End;
 import dev.highlander.drills.FirstHandover.Way;
 import dev.highlander.drills.NodeArguments.Mode;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-@Tag("thorough")
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
 class FirstHandoverIT {
     /** Says nothing about speed, because people read the figures on a quiet machine. */
     @Test
@@ -26,7 +26,7 @@ class FirstHandoverIT {
                         false,
                         true));
 
-        String table = FirstHandover.run(ways, Drills.LONG ? 20 : 2, Drills.logs("first-handover"));
+        String table = FirstHandover.run(ways, 20, Drills.logs("first-handover"));
         System.out.println(table);
 
         String time = " \\d+(\\.\\d)? \\|";

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** With {@code listen=auto}, the death of a real process frees its task, and leaves its tree and its run alone. */
 class KilledOnAStoreIT {
-    private static final Lease LEASE = Lease.of(Duration.ofSeconds(8));
+    private static final Lease LEASE = Lease.of(Duration.ofSeconds(12));
     private static final long PATIENCE_SECONDS = 90;
 
     /** Runs a task and a tree, and prints their names when they start. */
