@@ -44,7 +44,6 @@ public final class NodeRuntime {
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
     private final Function<String, RuntimeException> notHeld;
-    private final Supplier<List<LocalSingleton>> singletons = () -> List.copyOf(local());
     private final LocationRunner locations;
     private final MoveHandler moves;
     private final StandstillRunner standstills;
@@ -74,6 +73,7 @@ public final class NodeRuntime {
         this.log = log;
         this.notHeld = notHeld;
         this.locations = new LocationRunner(locks, () -> List.copyOf(local()));
+        Supplier<List<LocalSingleton>> singletons = () -> List.copyOf(local());
         this.moves = new MoveHandler(locks, singletons);
         this.standstills = new StandstillRunner(locks, singletons);
     }
