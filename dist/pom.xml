@@ -17,7 +17,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <forkCount>2</forkCount>
 
     <cli.jar>${project.basedir}/../highlander-cli/target/highlander.jar</cli.jar>
     <generated>${project.build.directory}/generated</generated>

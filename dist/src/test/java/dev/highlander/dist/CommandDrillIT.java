@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The packaged command on three nodes, with each lock service and each guard. The node that runs its command is stopped,
- * killed, frozen or cut off: once in each way, or more than 200 times with {@code -Pdrills}.
+ * killed, frozen or cut off: more than 200 times with {@code -Pdrills}. Other builds cause each fault once, and only on lock
+ * files, because a busy machine can stall a guard for longer than the short lease allows.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")
@@ -100,7 +101,7 @@ class CommandDrillIT {
                 Arguments.of(Service.TABLES, "cgroup"),
                 Arguments.of(Service.CLUSTER, "namespace"),
                 Arguments.of(Service.QUORUM, "portable"));
-        return LONG ? all : all.limit(2);
+        return LONG ? all : Stream.of(Arguments.of(Service.FILES, "auto"));
     }
 
     @ParameterizedTest

@@ -26,7 +26,7 @@ class DebianPackageIT {
     @Test
     void its_program_runs_and_all_is_where_debian_wants_it() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "no dpkg-deb here to unpack it with");
-        try (Packaged packaged = Packaged.warm()) {
+        try (Packaged packaged = Packaged.plain()) {
             Path root = unpack(packaged);
             String program = root.resolve("usr/bin/highlander").toString();
             Ended ended = packaged.run(List.of(program, "run", "--key", "k", "--local", "--", "echo", "up"), "");
@@ -53,7 +53,7 @@ class DebianPackageIT {
     @Test
     void its_agent_starts_reloads_and_stops_as_the_unit_asks() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "no dpkg-deb here to unpack it with");
-        try (Packaged packaged = Packaged.warm()) {
+        try (Packaged packaged = Packaged.plain()) {
             Path root = unpack(packaged);
             Path etc = root.resolve("etc/highlander");
             Path log = root.resolve("journal");
@@ -94,7 +94,6 @@ class DebianPackageIT {
         Path root = packaged.directory().resolve("root");
         Ended unpacked = packaged.run(List.of("dpkg-deb", "-x", PACKAGE.toString(), root.toString()), "");
         assertThat(unpacked.status()).as(unpacked.err()).isZero();
-        packaged.with("HIGHLANDER_CACHE", "");
         return root;
     }
 
@@ -102,7 +101,7 @@ class DebianPackageIT {
     void it_can_be_installed_and_removed() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), "no dpkg here to install it with");
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can install");
-        try (Packaged packaged = Packaged.warm()) {
+        try (Packaged packaged = Packaged.plain()) {
             Path root = packaged.directory().resolve("root");
             for (String directory : List.of("var/lib/dpkg/info", "var/lib/dpkg/updates")) {
                 Files.createDirectories(root.resolve(directory));

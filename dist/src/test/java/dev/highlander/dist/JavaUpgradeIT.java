@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.dist.Packaged.Ended;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.condition.OS;
  * helper, and that of another version refuses. Here the command removes the helper, and a script has to start after that.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("thorough")
 class JavaUpgradeIT {
     /** Links all files but those by which Java finds its own directory. */
     private static final String COPY_JDK =
@@ -21,11 +23,10 @@ class JavaUpgradeIT {
 
     @Test
     void a_node_starts_programs_after_java_was_replaced() throws Exception {
-        try (Packaged packaged = Packaged.warm()) {
+        try (Packaged packaged = Packaged.plain()) {
             Ended copied = packaged.run(List.of("sh", "-ec", COPY_JDK, "sh", System.getProperty("java.home")), "");
             assertThat(copied.status()).as(copied.err()).isZero();
-            packaged.with("JAVA_HOME", packaged.directory().resolve("jdk").toString())
-                    .with("HIGHLANDER_CACHE", "");
+            packaged.with("JAVA_HOME", packaged.directory().resolve("jdk").toString());
 
             Ended ended = packaged.run(
                     "run",

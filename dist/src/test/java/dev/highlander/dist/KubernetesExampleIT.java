@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
@@ -31,6 +33,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * each Deployment, and runs the command with their variables and their service account.
  */
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 class KubernetesExampleIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -58,10 +61,9 @@ class KubernetesExampleIT {
 
     @Test
     void the_example_with_postgres_labels_the_pod_that_runs() throws Exception {
-        try (PostgresServer postgres = PostgresServer.start(18)) {
-            packaged.with("DATABASE_URL", postgres.url());
-            followTheLabel(apply("kubernetes.yaml"));
-        }
+        PostgresServer postgres = PostgresServer.shared(18);
+        packaged.with("DATABASE_URL", postgres.url(postgres.newDatabase()));
+        followTheLabel(apply("kubernetes.yaml"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,8 +39,8 @@ final class Packaged implements AutoCloseable {
         environment.put("HIGHLANDER_CACHE", cache.toString());
     }
 
-    /** Unpacked once for all tests, with its class archive made, which takes a while. */
-    static Packaged warm() throws IOException, InterruptedException {
+    /** Starts without a class archive. The files are unpacked once for all tests. */
+    static Packaged plain() throws IOException, InterruptedException {
         synchronized (Packaged.class) {
             if (unpacked == null) {
                 Path root = scratch();
@@ -54,17 +55,34 @@ final class Packaged implements AutoCloseable {
                             .orElseThrow();
                     unpacked = new Packaged(root, home, root.resolve("cache"));
                 }
-                ended = unpacked.run("prepare");
-                assertThat(ended.status()).as(ended.err()).isZero();
             }
-            return new Packaged(scratch(), unpacked.home, unpacked.cache);
+            return new Packaged(scratch(), unpacked.home, unpacked.cache).with("HIGHLANDER_CACHE", "");
         }
+    }
+
+    /** Starts from the class archive that all tests share. Making it takes as long as several starts. */
+    static synchronized Packaged warm() throws IOException, InterruptedException {
+        Packaged warm = plain();
+        warm.with("HIGHLANDER_CACHE", warm.cache.toString());
+        if (warm.classArchives().isEmpty()) {
+            Ended ended = unpacked.withoutNice().run("prepare");
+            assertThat(ended.status()).as(ended.err()).isZero();
+        }
+        return warm;
     }
 
     /** As it is when it starts for the first time. */
     static Packaged cold() throws IOException, InterruptedException {
-        Packaged warm = warm();
-        return new Packaged(warm.directory, warm.home, warm.directory.resolve("cache"));
+        Packaged plain = plain();
+        return new Packaged(plain.directory, plain.home, plain.directory.resolve("cache")).withoutNice();
+    }
+
+    /** The launcher makes its class archive at a low priority, which takes minutes beside other tests. */
+    private Packaged withoutNice() throws IOException {
+        Path tools = Files.createTempDirectory(directory, "tools");
+        Path nice = Files.writeString(tools.resolve("nice"), "#!/bin/sh\nexec \"$@\"\n");
+        Files.setPosixFilePermissions(nice, PosixFilePermissions.fromString("rwx------"));
+        return with("PATH", tools + File.pathSeparator + System.getenv("PATH"));
     }
 
     private static Path scratch() throws IOException {

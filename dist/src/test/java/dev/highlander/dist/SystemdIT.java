@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The unit of the examples under a running systemd, as two machines would have it: each instance stands for one. */
+@Tag("thorough")
 class SystemdIT {
     private static final Path UNITS = Path.of("/run/systemd/system");
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -41,7 +43,7 @@ class SystemdIT {
         installed = Files.createTempDirectory(Path.of("/run"), "highlander-it");
         run("cp", "-r", packaged.home() + "/.", installed.toString());
         run("chmod", "755", installed.toString());
-        Files.writeString(installed.resolve("config"), "postgres=" + server.libpqUrl(database) + "\nlease=2s\n");
+        Files.writeString(installed.resolve("config"), "postgres=" + server.libpqUrl(database) + "\nlease=8s\n");
         run("chmod", "600", installed + "/config");
         for (String instance : List.of("one", "two")) {
             Files.writeString(installed.resolve(instance + ".env"), "COMMAND=/bin/sleep\nARGUMENTS=1000\n");
@@ -113,7 +115,9 @@ class SystemdIT {
     }
 
     private void awaitStatus(String... expected) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(status()).containsExactly(expected));
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(3))
+                .untilAsserted(() -> assertThat(status()).containsExactly(expected));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command finds its process below highlander as it finds it alone, but for the differences that the guide lists. */
 @EnabledOnOs(OS.LINUX)
+@Tag("thorough")
 class WorldIT {
     /** A script that changes what callers can change, and then becomes the program that it is given. */
     private static final String SETUP = "trap '' PIPE USR1; ulimit -Sn 512; umask 027;"
