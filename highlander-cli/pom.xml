@@ -14,7 +14,7 @@
   <description>The highlander command: one command, once, across nodes.</description>
 
   <properties>
-    <forkCount>3</forkCount>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

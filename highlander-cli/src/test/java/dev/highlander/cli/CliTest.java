@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.ParseResult;
 
 /** Command lines that are over before anything is claimed. */
 class CliTest {
@@ -139,6 +141,8 @@ class CliTest {
             run --key k --local --lease 9s -- x      | --lease has no meaning with --local, where a key can't be lost while its process lives. Leave it out.
             run --key k --postgres mysql://h/d -- x  | Invalid value of --postgres: The database URL has the scheme "mysql", which is none of Postgres. Write
             run --key k --local --directory /dev/null -- sh | The lock files can't be in the directory /dev/null: there is something else than a directory in its place. Give
+            status --local --interval 1s             | --interval
+            run --key k --cluster c --once-per 1h -- x | --once-per
             status x                                 | There is no place for x. 'highlander status --help' shows all options.
             status --key=                            | Invalid value for option '--key': The key is empty.
             status                                   | Nothing says where keys are kept.
@@ -244,6 +248,9 @@ class CliTest {
     @ValueSource(
             strings = {
                 "--help",
+                "start --help",
+                "history --help",
+                "schema --help",
                 "run --help",
                 "status --help",
                 "where --help",
@@ -298,5 +305,42 @@ class CliTest {
 
         assertThat(out()).startsWith("highlander ").contains("Java " + System.getProperty("java.version"));
         assertThat(out().lines()).hasSize(1);
+    }
+
+    /**
+     * With {@code --local --directory "$LOCKS"}, and no such variable, each run once had its lock files where it was started, so that
+     * two did not exclude each other; and {@code schema} printed statements that failed half-way.
+     */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            explain --local --directory= | --directory is empty. Give the directory of the lock files, or leave it out
+            schema --schema=             | --schema is empty. Give the name of one, or leave it out for public.
+            schema --grant-to=           | --grant-to has an empty role. Give names, with a comma between two.
+            schema --grant-to=a,,b       | --grant-to has an empty role. Give names, with a comma between two.
+            """)
+    void what_an_unset_variable_leaves_is_refused(String line, String expected) {
+
+        int status = runLine(line);
+
+        assertThat(err()).startsWith("highlander: " + expected);
+        assertThat(out.size()).isZero();
+        assertThat(status).isEqualTo(ExitStatus.USAGE);
+    }
+
+    /** {@code run --ledger ./relay.sh} once took the command for the ledger's schema, and said that there was no command. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            run --key k --ledger ./relay.sh --all  | true  |     | ./relay.sh --all
+            run --key k --ledger --lease 5s relay  | true  |     | relay
+            run --key k --ledger=ops relay         | true  | ops | relay
+            run --key k --ledger=false relay       | false |     | relay
+            """)
+    void the_word_after_ledger_is_not_its_schema(String line, boolean kept, String schema, String command) {
+        ParseResult run =
+                new Cli(Map.of(), System.out, System.err).parse(line.split(" ")).subcommand();
+
+        Object ledger = run.commandSpec().findOption("--ledger").getValue();
+        assertThat(ledger).hasToString("LedgerOption[kept=" + kept + ", schema=" + Optional.ofNullable(schema) + "]");
+        assertThat(run.matchedPositionals().get(0).stringValues()).containsExactly(command.split(" "));
     }
 }

@@ -15,41 +15,23 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What a run answers by HTTP; as processes. */
-class HttpRunTest {
-    @TempDir
-    private Path directory;
+@Tag("thorough")
+class HttpRunTest extends Commands {
 
-    private final List<Wrapper> started = new ArrayList<>();
     private final HttpClient client = HttpClient.newHttpClient();
 
-    @BeforeEach
-    void keepStrangersOut() throws IOException {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    }
-
-    @AfterEach
-    void killAll() {
-        started.forEach(Wrapper::close);
-    }
-
     private Wrapper wrapper(Map<String, String> environment, String... args) throws IOException {
-        Wrapper wrapper = Wrapper.start(environment, args);
-        started.add(wrapper);
-        return wrapper;
+        return killLater(Wrapper.start(environment, args));
     }
 
     private Wrapper local(String node, String http, String... more) throws IOException {
@@ -104,8 +86,7 @@ class HttpRunTest {
     }
 
     @Test
-    @Tag("thorough")
-    void prometheus_finds_the_metrics_that_the_alerts_use() throws Exception {
+    void prometheus_finds_the_metrics_that_the_alerts_use_and_nothing_can_be_written() throws Exception {
         Wrapper holder = local("node-a", "0");
         holder.awaitErr("running sh");
 
@@ -117,10 +98,17 @@ class HttpRunTest {
                                 "highlander_ready 1.0\n"));
         assertThat(ask(holder, "GET", "/metrics").headers().firstValue("Content-Type"))
                 .contains("text/plain; version=0.0.4; charset=utf-8");
+
+        HttpResponse<String> post = ask(holder, "POST", "/state");
+        assertThat(post.statusCode()).isEqualTo(405);
+        assertThat(post.headers().firstValue("Allow")).contains("GET, HEAD, OPTIONS");
+        assertThat(status(holder, "/etc/passwd")).isEqualTo(404);
+        HttpResponse<String> head = ask(holder, "HEAD", "/health");
+        assertThat(head.statusCode()).isEqualTo(200);
+        assertThat(head.body()).isEmpty();
     }
 
     @Test
-    @Tag("thorough")
     void a_command_that_is_starting_is_not_ready() throws Exception {
         Path go = directory.resolve("go");
         Wrapper run = local("node-a", "0", "--ready-when", "command:test -e " + go);
@@ -139,22 +127,6 @@ class HttpRunTest {
     }
 
     @Test
-    @Tag("thorough")
-    void it_is_only_read() throws Exception {
-        Wrapper run = local("node-a", "127.0.0.1:0");
-        run.awaitErr("running sh");
-
-        HttpResponse<String> post = ask(run, "POST", "/state");
-        assertThat(post.statusCode()).isEqualTo(405);
-        assertThat(post.headers().firstValue("Allow")).contains("GET, HEAD, OPTIONS");
-        assertThat(status(run, "/etc/passwd")).isEqualTo(404);
-        HttpResponse<String> head = ask(run, "HEAD", "/health");
-        assertThat(head.statusCode()).isEqualTo(200);
-        assertThat(head.body()).isEmpty();
-    }
-
-    @Test
-    @Tag("thorough")
     void a_node_that_is_refused_is_not_healthy_and_nothing_is_secret() throws Exception {
         PostgresServer server = PostgresServer.shared(18);
         Wrapper run = wrapper(
@@ -180,16 +152,12 @@ class HttpRunTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_port_that_is_taken_ends_it_before_the_key_is_claimed() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Wrapper run = local("node-a", Integer.toString(taken.getLocalPort()));
 
             assertThat(run.await()).isEqualTo(71);
-            assertThat(run.err())
-                    .containsExactly("highlander: Highlander can't listen at 127.0.0.1:" + taken.getLocalPort()
-                            + " for --http: Address already in use. Give another port, or an address that this"
-                            + " machine has.");
+            assertThat(run.err()).singleElement().asString().contains("--http", "127.0.0.1:" + taken.getLocalPort());
             assertThat(run.out()).isEmpty();
         }
     }

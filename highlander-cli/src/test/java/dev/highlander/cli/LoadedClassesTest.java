@@ -6,10 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A run that starts quickly loads nothing for lock services and options that it does not use. */
+@Tag("thorough")
 class LoadedClassesTest {
     private static final Pattern OF_OTHERS = Pattern.compile(
             "^(dev\\.highlander\\.(jdbc|micrometer)\\."

@@ -2,45 +2,28 @@ package dev.highlander.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What is written on standard error, and in which form. */
-class LoggingTest {
+class LoggingTest extends Commands {
     private static final Instant AT = Instant.parse("2026-01-02T03:04:05.678901Z");
 
-    @TempDir
-    private Path directory;
-
-    private final List<Wrapper> started = new ArrayList<>();
-
-    @AfterEach
-    void killAll() {
-        started.forEach(Wrapper::close);
-    }
-
     private Wrapper wrapper(Map<String, String> environment, String... args) throws IOException {
-        Wrapper wrapper = Wrapper.start(environment, args);
-        started.add(wrapper);
-        return wrapper;
+        return killLater(Wrapper.start(environment, args));
     }
 
     private static List<JsonNode> read(List<String> lines) {
@@ -56,6 +39,7 @@ class LoggingTest {
     }
 
     @Test
+    @Tag("thorough")
     void as_json_every_line_is_an_object_the_drivers_too() throws Exception {
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();
@@ -68,7 +52,7 @@ class LoggingTest {
                     "--node",
                     "node-a",
                     "--lease",
-                    "500ms",
+                    "8s",
                     "-vv",
                     "--log=json",
                     "--",
@@ -102,7 +86,7 @@ class LoggingTest {
     @Tag("thorough")
     void as_text_the_drivers_lines_look_like_all_others() throws Exception {
         Wrapper run = wrapper(
-                Map.of("DATABASE_URL", "postgres://127.0.0.1:1/x"),
+                Map.of("DATABASE_URL", "postgres://127.0.0.1:" + Ports.take() + "/x"),
                 "run",
                 "--key",
                 "job",
@@ -117,6 +101,7 @@ class LoggingTest {
         assertThat(run.await()).isEqualTo(143);
         assertThat(run.err())
                 .anyMatch(line -> line.matches("20\\S+ DEBUG org\\.postgresql\\S+: .*"))
+                .anyMatch(line -> line.matches(".* DEBUG dev.highlander: .*job on .*"))
                 .noneMatch(line -> line.matches("(FINE|INFO|WARNING|SEVERE): .*"));
     }
 
@@ -128,7 +113,7 @@ class LoggingTest {
                 "run", "--key", "k", "--local", "--directory", directory.toString(), "-v", "--log=json", "--", "true");
         builder.command().add(1, "-Dslf4j.provider=" + BusyProvider.class.getName());
         Wrapper run = Wrapper.start(builder);
-        started.add(run);
+        killLater(run);
 
         assertThat(run.await()).isZero();
         assertThat(read(run.err()))
@@ -138,7 +123,6 @@ class LoggingTest {
     @Test
     @Tag("thorough")
     void unless_asked_for_nothing_is_logged() throws Exception {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         Wrapper run =
                 wrapper(Map.of(), "run", "--key", "k", "--local", "--directory", directory.toString(), "--", "true");
 

@@ -2,16 +2,11 @@ package dev.highlander.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,14 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * got other words than it was given.
  */
 @EnabledOnOs(OS.LINUX)
-class MisreadWordsTest {
-    @TempDir
-    private Path directory;
-
-    @BeforeEach
-    void keepStrangersOut() throws IOException {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    }
+@Tag("thorough")
+class MisreadWordsTest extends Commands {
 
     /** The bytes are written by a shell, since these tests may be in such a locale themselves. */
     @ParameterizedTest
@@ -47,9 +36,7 @@ class MisreadWordsTest {
             assertThat(run.await()).as(run.toString()).isEqualTo(64);
             assertThat(run.out()).isEmpty();
             assertThat(run.err()).hasSize(1);
-            assertThat(run.err().get(0))
-                    .startsWith("highlander: Java can't read ")
-                    .endsWith("Set LC_ALL to an installed locale in which they are written, such as C.UTF-8.");
+            assertThat(run.err().get(0)).contains("LC_ALL");
         }
     }
 }

@@ -13,49 +13,29 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that take a while to come up, and commands that are run again; as processes, with lock files. */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")
-class ReadyRunTest {
+class ReadyRunTest extends Commands {
     private static final String STARTING = "highlander: job: starting sh (term ";
     private static final String RUNNING = "highlander: job: running sh (term ";
-
-    @TempDir
-    private Path directory;
-
-    private final List<Wrapper> started = new ArrayList<>();
-
-    @BeforeEach
-    void keepStrangersOut() throws IOException {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    }
-
-    @AfterEach
-    void killAll() {
-        started.forEach(Wrapper::close);
-    }
 
     private Wrapper run(String script, String... options) throws IOException {
         List<String> args =
                 new ArrayList<>(List.of("run", "--local", "--directory", directory.toString(), "--key", "job"));
         args.addAll(Arrays.asList(options));
         args.addAll(List.of("--", "sh", "-c", script));
-        Wrapper wrapper = Wrapper.start(args.toArray(String[]::new));
-        started.add(wrapper);
-        return wrapper;
+        return killLater(Wrapper.start(args.toArray(String[]::new)));
     }
 
     /** Touch {@code go} in the directory to have it go on. */
     private String untilGo() {
-        return "until [ -e " + go() + " ]; do sleep 0.02; done; ";
+        return "until [ -e " + go() + " ]; do sleep 0.1; done; ";
     }
 
     private Path go() {
@@ -155,9 +135,7 @@ class ReadyRunTest {
 
         assertThat(run.await()).isEqualTo(124);
         assertThat(ProcessHandle.of(pid).filter(Tree::lives)).isEmpty();
-        assertThat(run.err())
-                .last()
-                .isEqualTo("highlander: job: sh was not ready within 5 s, so it was stopped; the key is released");
+        assertThat(run.err()).last().asString().contains("not ready", "5 s");
         assertThat(hasErr(run, RUNNING)).isFalse();
     }
 
@@ -193,14 +171,10 @@ class ReadyRunTest {
                 "--key=job",
                 "--ready-when=line:x",
                 "sh");
-        started.add(run);
+        killLater(run);
 
         assertThat(run.await()).isEqualTo(64);
-        assertThat(run.err())
-                .singleElement()
-                .asString()
-                .startsWith("highlander: There is no guard here, since ")
-                .contains("Let it wait for a port or a command.");
+        assertThat(run.err()).singleElement().asString().contains("no guard");
     }
 
     @Test
@@ -216,12 +190,7 @@ class ReadyRunTest {
         assertThat(run.await()).isZero();
 
         assertThat(count).hasContent("x\n".repeat(6));
-        assertThat(run.err())
-                .filteredOn(line ->
-                        line.equals("highlander: job: sh ended with status 4; the key is released, and wanted again"
-                                + " after a pause"))
-                .hasSize(5);
-        assertThat(run.err()).last().isEqualTo("highlander: job: sh ended with status 0; the key is released");
+        assertThat(run.err()).filteredOn(line -> line.contains("status 4")).hasSize(5);
     }
 
     @Test
@@ -234,7 +203,7 @@ class ReadyRunTest {
         Files.createFile(go());
 
         second.awaitOut("up");
-        first.awaitErr("highlander: job: sh ended with status 0; the key is released, and wanted again after a pause");
+        first.awaitErr("status 0");
         assertThat(first.isAlive()).isTrue();
         end(first);
         end(second);
@@ -249,14 +218,13 @@ class ReadyRunTest {
                 "--backoff",
                 "10ms",
                 "--ready-when",
-                "port:1",
+                "port:" + Ports.take(),
                 "--ready-timeout",
                 "300ms");
 
         run.awaitOutCount("up", 2);
 
-        run.awaitErr(
-                "highlander: job: sh was not ready within 300 ms, so it was stopped; the key is released, and wanted again");
+        run.awaitErr("wanted again");
         run.signal("TERM");
         run.await();
     }

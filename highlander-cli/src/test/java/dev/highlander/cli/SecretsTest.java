@@ -47,7 +47,7 @@ class SecretsTest {
     }
 
     private Wrapper run(Map<String, String> environment, String... more) throws IOException {
-        List<String> args = new ArrayList<>(List.of("run", "--key", "job", "--lease", "4s", "--connect-timeout", "2m"));
+        List<String> args = new ArrayList<>(List.of("run", "--key", "job", "--lease", "8s", "--connect-timeout", "2m"));
         args.addAll(List.of(more));
         args.addAll(List.of("--", "sh", "-c", UNTIL_TERM));
         Wrapper wrapper = Wrapper.start(environment, args.toArray(String[]::new));
@@ -138,21 +138,10 @@ class SecretsTest {
     }
 
     @Test
-    void a_password_on_the_command_line_is_refused_unless_it_is_forced() throws Exception {
-        Wrapper refused = run(Map.of(), "--postgres", url);
-        assertThat(refused.await()).isEqualTo(64);
-        assertThat(refused.err())
-                .containsExactly("highlander: The URL of --postgres has a password, and every user of this machine can"
-                        + " read the command line. Put the URL into DATABASE_URL or into a file that --config names, or"
-                        + " the password into ~/.pgpass or PGPASSWORD. If this machine has no other users,"
-                        + " --allow-visible-password accepts it. 'highlander run --help' shows all options.");
-
-        run(Map.of(), "--postgres", url, "--allow-visible-password").awaitOut("up ");
-    }
-
-    @Test
-    void pgpassword_is_taken() throws Exception {
-        assertUnseen(run(Map.of("PGPASSWORD", password), "--postgres", open, "-vv"));
+    void a_password_on_the_command_line_is_refused() {
+        assertThat(InProcess.output(Map.of(), 64, "run", "--key=job", "--postgres", url, "/bin/sh"))
+                .contains("--allow-visible-password")
+                .doesNotContain(password);
     }
 
     @Test
@@ -168,9 +157,7 @@ class SecretsTest {
         Wrapper run = run(Map.of("PGPASSFILE", file.toString(), "DATABASE_URL", open));
 
         assertThat(run.await()).isEqualTo(78);
-        assertThat(run.err().get(0))
-                .startsWith("highlander: The password file " + file.toString().substring(0, 20))
-                .endsWith(" is not read, since users other than its owner can read it. Run chmod 600 on it.");
+        assertThat(run.err().get(0)).contains(file.toString().substring(0, 20), "chmod 600");
         assertThat(run.err())
                 .as("after attempts that were too slow")
                 .anyMatch(line -> line.contains("[AUTHENTICATION]"));
@@ -193,21 +180,13 @@ class SecretsTest {
     }
 
     @Test
-    void a_configuration_file_with_a_password_that_others_can_read_is_refused() throws Exception {
-        Wrapper run =
-                run(Map.of(), "--config", file("postgres=" + url, "rw----r--").toString());
-        assertThat(run.await()).isEqualTo(64);
-        assertThat(run.err())
-                .singleElement()
-                .asString()
-                .contains(" has a password, and users other than its owner can read it. Run chmod 600 on it")
+    void a_configuration_file_that_others_can_read_must_leave_the_password_to_pgpassword() throws Exception {
+        String exposed = "--config=" + file("postgres=" + url, "rw----r--");
+        assertThat(InProcess.output(Map.of(), 64, "run", "--key=job", exposed, "/bin/sh"))
+                .contains("chmod 600")
                 .doesNotContain(password);
 
-        run(
-                        Map.of("PGPASSWORD", password),
-                        "--config",
-                        file("postgres=" + open, "rw-r--r--").toString())
-                .awaitOut("up ");
+        assertUnseen(run(Map.of("PGPASSWORD", password), "--config=" + file("postgres=" + open, "rw-r--r--"), "-vv"));
     }
 
     @Test

@@ -8,27 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /** systemd hears from each node that it is up and alive. A script stands for {@code systemd-notify}, which sends the messages. */
 @EnabledOnOs(OS.LINUX)
-class SystemdMessagesTest {
-    private final List<Wrapper> started = new ArrayList<>();
-
-    @TempDir
-    private Path directory;
-
-    @AfterEach
-    void end() {
-        started.forEach(Wrapper::close);
-    }
+@Tag("thorough")
+class SystemdMessagesTest extends Commands {
 
     /** As systemd starts it. Its messages go to the file that is named as the node. */
     private Wrapper run(String node) throws IOException {
@@ -41,7 +30,7 @@ class SystemdMessagesTest {
                         "PATH",
                         tools + ":" + System.getenv("PATH"),
                         "NOTIFY_SOCKET",
-                        "/run/systemd/notify",
+                        directory.resolve("notify").toString(),
                         "WATCHDOG_USEC",
                         "500000"),
                 "run",
@@ -56,7 +45,7 @@ class SystemdMessagesTest {
                 "sh",
                 "-c",
                 "echo \"up<$NOTIFY_SOCKET$WATCHDOG_USEC>\"; exec sleep 1000");
-        started.add(wrapper);
+        killLater(wrapper);
         return wrapper;
     }
 

@@ -17,13 +17,16 @@ import org.awaitility.Awaitility;
 
 /** A {@code highlander} in a JVM of its own, as a black box: what it prints, and how it ends. */
 public final class Wrapper implements AutoCloseable {
-    static final String MAIN = "dev.highlander.cli.Main";
-    /** As the launcher starts it: with a small JVM, which says nothing of its own. */
+    private static final String MAIN = "dev.highlander.cli.Main";
+    /** A small and silent JVM, like the launcher's. It skips the verification of classes, which the tests of dist keep. */
     static final List<String> JAVA = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xlog:disable",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            "-XX:CompileThresholdScaling=2",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
             "-Xmx64m",
             "-XX:-UsePerfData");
 
@@ -54,22 +57,17 @@ public final class Wrapper implements AutoCloseable {
         return new Wrapper(builder);
     }
 
-    /** By a program that is given the rest as its arguments, on another class path. */
-    public static Wrapper startBy(List<String> program, String classPath, String... args) throws IOException {
-        List<String> words = new ArrayList<>(program);
-        ProcessBuilder builder = builder(List.of("-cp", classPath), args);
-        words.addAll(builder.command());
-        return new Wrapper(builder.command(words));
+    /** Starts {@code program}, with the command line of highlander as its further arguments. */
+    public static Wrapper startBy(List<String> program, String... args) throws IOException {
+        ProcessBuilder builder = builder(args);
+        builder.command().addAll(0, program);
+        return new Wrapper(builder);
     }
 
     /** Not yet started. */
     public static ProcessBuilder builder(String... args) {
-        return builder(ClassArchive.options(), args);
-    }
-
-    private static ProcessBuilder builder(List<String> options, String... args) {
         List<String> command = new ArrayList<>(JAVA);
-        command.addAll(options);
+        command.addAll(ClassArchive.options());
         command.add(MAIN);
         command.addAll(List.of(args));
         ProcessBuilder builder = new ProcessBuilder(command);

@@ -23,7 +23,7 @@ interface ScrapedNode {
         return Awaitility.await()
                 .atMost(Duration.ofMinutes(2))
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval(Duration.ofMillis(400))
                 .until(this::scrape, wanted);
     }
 

@@ -2,6 +2,8 @@ package dev.highlander.cli.cron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.InProcess;
+import dev.highlander.cli.InProcess.Answer;
 import dev.highlander.cli.Wrapper;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.job.RunRecord;
@@ -52,6 +54,10 @@ abstract class Crontab {
     /** The variables that name the lock service. */
     Map<String, String> place() {
         return Map.of("HIGHLANDER_LOCAL", "true", "HIGHLANDER_DIRECTORY", locks().toString());
+    }
+
+    Answer ask(String... words) {
+        return InProcess.run(place(), words);
     }
 
     Wrapper highlander(String... words) throws IOException {

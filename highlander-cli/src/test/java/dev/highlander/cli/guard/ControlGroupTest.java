@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A group that goes while it is looked at, since the command or the guard removes it, is no failure: it was told as one, with
  * a stack trace, and the processes of the others were not found in that look. Directories stand for groups here.
  */
+@Tag("thorough")
 class ControlGroupTest {
     private static final int LOOKS = 2_000;
 

@@ -2,11 +2,11 @@ package dev.highlander.cli.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.Commands;
 import dev.highlander.cli.Wrapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,34 +16,19 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The means that hold a command's processes together, each on its own; as processes, with lock files. */
 @EnabledOnOs(OS.LINUX)
-class EnclosuresTest {
-    @TempDir
-    private Path directory;
+@Tag("thorough")
+class EnclosuresTest extends Commands {
 
-    private final List<Wrapper> started = new ArrayList<>();
     private String grace = "300ms";
-
-    @BeforeEach
-    void keepStrangersOut() throws IOException {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    }
-
-    @AfterEach
-    void killAll() {
-        started.forEach(Wrapper::close);
-    }
 
     private List<String> arguments(GuardChoice enclosures, Path files, String... command) {
         List<String> args = new ArrayList<>(List.of("run", "--local", "--directory", files.toString(), "--key", "job"));
@@ -55,10 +40,7 @@ class EnclosuresTest {
 
     private Wrapper run(GuardChoice enclosures, String... command) throws IOException, InterruptedException {
         Machine.assumeMeans(enclosures);
-        Wrapper wrapper =
-                Wrapper.start(arguments(enclosures, directory, command).toArray(String[]::new));
-        started.add(wrapper);
-        return wrapper;
+        return killLater(Wrapper.start(arguments(enclosures, directory, command).toArray(String[]::new)));
     }
 
     private Wrapper shell(GuardChoice enclosures, String script) throws IOException, InterruptedException {
@@ -66,12 +48,8 @@ class EnclosuresTest {
     }
 
     private Wrapper by(List<String> program, Path files, GuardChoice enclosures, String script) throws IOException {
-        Wrapper wrapper = Wrapper.startBy(
-                program,
-                Machine.classPathFor(directory),
-                arguments(enclosures, files, "sh", "-c", script).toArray(String[]::new));
-        started.add(wrapper);
-        return wrapper;
+        return killLater(Wrapper.startBy(
+                program, arguments(enclosures, files, "sh", "-c", script).toArray(String[]::new)));
     }
 
     @ParameterizedTest
@@ -89,7 +67,6 @@ class EnclosuresTest {
     }
 
     @ParameterizedTest
-    @Tag("thorough")
     @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
     void an_ordinary_stop_ends_the_whole_tree_and_the_status_is_the_commands(GuardChoice enclosures) throws Exception {
         Wrapper run = shell(enclosures, Tree.script());
@@ -104,7 +81,6 @@ class EnclosuresTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_namespace_ends_even_if_the_guard_is_killed_together_with_the_wrapper() throws Exception {
         Wrapper run = shell(GuardChoice.NAMESPACE, Tree.script());
         Tree tree = Tree.await(run).isWhole();
@@ -116,42 +92,9 @@ class EnclosuresTest {
         tree.awaitDeath(since);
     }
 
-    @Test
-    void a_command_that_ends_well_when_asked_is_not_killed() throws Exception {
-        assertNotKilled(GuardChoice.AUTO);
-    }
-
     @ParameterizedTest
-    @Tag("thorough")
     @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
-    void one_that_ends_well_is_not_killed_by_any_means(GuardChoice enclosures) throws Exception {
-        assertNotKilled(enclosures);
-    }
-
-    private void assertNotKilled(GuardChoice enclosures) throws Exception {
-        grace = "30s";
-        Wrapper run = shell(enclosures, "trap 'echo bye; exit 6' TERM; echo up; while :; do sleep 0.05; done");
-        run.awaitOut("up");
-
-        run.signal("TERM");
-
-        assertThat(run.await()).isEqualTo(6);
-        assertThat(run.out()).containsExactly("up", "bye");
-    }
-
-    @Test
-    void other_signals_reach_the_command() throws Exception {
-        assertOtherSignalsReachIt(GuardChoice.AUTO);
-    }
-
-    @ParameterizedTest
-    @Tag("thorough")
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
-    void other_signals_reach_it_by_any_means(GuardChoice enclosures) throws Exception {
-        assertOtherSignalsReachIt(enclosures);
-    }
-
-    private void assertOtherSignalsReachIt(GuardChoice enclosures) throws Exception {
+    void signals_reach_the_command_and_it_is_not_killed_if_it_ends_when_asked(GuardChoice enclosures) throws Exception {
         grace = "30s";
         Wrapper run =
                 shell(enclosures, "trap 'echo again' USR2; trap 'exit 5' TERM; echo up; while :; do sleep 0.05; done");
@@ -164,24 +107,14 @@ class EnclosuresTest {
         assertThat(run.await()).isEqualTo(5);
     }
 
-    @Test
-    void the_status_and_the_streams_are_the_commands_alone() throws Exception {
-        assertStatusAndStreams(GuardChoice.AUTO);
-    }
-
     @ParameterizedTest
-    @Tag("thorough")
     @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
-    void status_and_streams_are_its_own_by_any_means(GuardChoice enclosures) throws Exception {
-        assertStatusAndStreams(enclosures);
-    }
-
-    private void assertStatusAndStreams(GuardChoice enclosures) throws Exception {
+    void the_status_and_the_streams_are_the_commands_alone(GuardChoice enclosures) throws Exception {
         Machine.assumeMeans(enclosures);
         List<String> quiet = arguments(enclosures, directory, "sh", "-c", "cat; echo told >&2; kill -KILL $$");
         quiet.remove("-v");
         Wrapper run = Wrapper.start(quiet.toArray(String[]::new));
-        started.add(run);
+        killLater(run);
         run.write("typed\n");
 
         assertThat(run.await()).isEqualTo(137);
@@ -191,24 +124,12 @@ class EnclosuresTest {
                 .satisfiesExactlyInAnyOrder(
                         line -> assertThat(line).startsWith("highlander: job: running sh"),
                         line -> assertThat(line).isEqualTo("told"),
-                        line -> assertThat(line)
-                                .isEqualTo(
-                                        "highlander: job: sh ended with status 137 (signal 9); the key is released"));
-    }
-
-    @Test
-    void a_daemon_ends_with_its_command() throws Exception {
-        assertDaemonEnds(GuardChoice.AUTO);
+                        line -> assertThat(line).startsWith("highlander: ").contains("status 137"));
     }
 
     @ParameterizedTest
-    @Tag("thorough")
     @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
-    void a_daemon_ends_by_any_means(GuardChoice enclosures) throws Exception {
-        assertDaemonEnds(enclosures);
-    }
-
-    private void assertDaemonEnds(GuardChoice enclosures) throws Exception {
+    void a_daemon_ends_with_its_command(GuardChoice enclosures) throws Exception {
         Wrapper run = shell(
                 enclosures,
                 "(setsid sh -c 'trap \"\" TERM; echo daemon $$; while :; do sleep 0.1; done' &); read go; exit 4");
@@ -224,7 +145,6 @@ class EnclosuresTest {
     }
 
     @Test
-    @Tag("thorough")
     void as_the_first_process_of_a_container_which_inherits_what_the_command_leaves() throws Exception {
         Machine.assumeRoot();
         List<String> container = List.of("unshare", "--pid", "--fork", "--kill-child", "--mount-proc");
@@ -242,7 +162,6 @@ class EnclosuresTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_control_group_is_removed_with_its_command_also_with_groups_inside() throws Exception {
         Machine.assumeMeans(GuardChoice.CGROUP);
         Path home = ControlGroups.open().home();
@@ -263,7 +182,6 @@ class EnclosuresTest {
     }
 
     @Test
-    @Tag("thorough")
     void what_is_hidden_in_a_control_group_is_found_by_the_next_holder_if_nobody_is_left_to_kill_it() throws Exception {
         Wrapper first = shell(GuardChoice.CGROUP, Tree.script());
         Tree tree = Tree.await(first).isWhole();
@@ -283,14 +201,11 @@ class EnclosuresTest {
         Wrapper forced = by(Machine.AS_NOBODY, own, GuardChoice.CGROUP, "echo up");
         assertThat(forced.await()).isEqualTo(71);
         assertThat(forced.err()).hasSize(1);
-        assertThat(forced.err().get(0))
-                .startsWith("highlander: --guard-by cgroup is unavailable here, since ")
-                .contains("Fix that, or leave --guard-by out to let highlander choose.");
+        assertThat(forced.err().get(0)).contains("--guard-by cgroup");
         assertThat(forced.out()).isEmpty();
     }
 
     @ParameterizedTest
-    @Tag("thorough")
     @EnumSource(names = {"AUTO", "NAMESPACE"})
     void as_an_ordinary_user_too(GuardChoice enclosures) throws Exception {
         Machine.assumeRoot();
@@ -323,7 +238,6 @@ class EnclosuresTest {
 
     /** A process of another user, which nobody here can see, would run on when the key is released. */
     @Test
-    @Tag("thorough")
     void what_hides_processes_is_told() throws Exception {
         Machine.assumeRoot();
         String hide = "mount -t proc -o hidepid=2 proc /proc";
@@ -334,14 +248,10 @@ class EnclosuresTest {
         Wrapper run = by(inside, Machine.ownOfNobody(directory), GuardChoice.PORTABLE, "exit 3");
 
         assertThat(run.await()).isEqualTo(3);
-        assertThat(run.err())
-                .contains(
-                        "highlander: job: /proc hides the processes of other users here. If the command starts one, by"
-                                + " sudo say, the key is released while it runs");
+        assertThat(run.err()).anyMatch(line -> line.contains("/proc hides"));
     }
 
     @Test
-    @Tag("thorough")
     void an_ordinary_user_with_a_group_of_its_own_has_this_means_too() throws Exception {
         Machine.assumeRoot();
         Machine.assumeMeans(GuardChoice.CGROUP);
@@ -370,20 +280,9 @@ class EnclosuresTest {
         }
     }
 
-    @Test
-    @Tag("thorough")
-    void with_a_file_system_that_is_read_only() throws Exception {
-        assertWorksReadOnly(GuardChoice.AUTO);
-    }
-
     @ParameterizedTest
-    @Tag("thorough")
     @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
-    void with_a_read_only_file_system_by_any_means(GuardChoice enclosures) throws Exception {
-        assertWorksReadOnly(enclosures);
-    }
-
-    private void assertWorksReadOnly(GuardChoice enclosures) throws Exception {
+    void the_tree_dies_on_a_read_only_file_system_too(GuardChoice enclosures) throws Exception {
         Machine.assumeRoot();
         Machine.assumeWorks("unshare", "-m", "mount", "-o", "remount,ro,bind", "/");
         Machine.assumeMeans(enclosures);

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.condition.OS;
  * process for dead, and released the key while it ran.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("thorough")
 class EndedMainThreadTest {
     private static final String PROGRAM = """
             import ctypes, threading, time

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.PostgresServer;
-import dev.highlander.embedded.Shutdown;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A command's processes when its key is lost, and nobody may be there to see to it; on a real Postgres. */
 @EnabledOnOs(OS.LINUX)
@@ -32,14 +36,17 @@ class GuardDeadlineTest {
     @TempDir
     private Path directory;
 
+    private final PostgresServer server = PostgresServer.shared(18);
+    private final String database = server.newDatabase();
     private final List<Wrapper> started = new ArrayList<>();
 
     @AfterEach
     void killAll() {
         started.forEach(Wrapper::close);
+        server.dropDatabase(database);
     }
 
-    private Wrapper tree(String url, String node) throws IOException {
+    private Wrapper tree(GuardChoice means, String node) throws IOException {
         Wrapper wrapper = Wrapper.start(
                 "run",
                 "--key",
@@ -48,7 +55,9 @@ class GuardDeadlineTest {
                 LEASE,
                 "--allow-visible-password",
                 "--postgres",
-                url,
+                server.libpqUrl(database),
+                "--guard-by",
+                means.name(),
                 "--node",
                 node,
                 "--",
@@ -66,83 +75,67 @@ class GuardDeadlineTest {
                 .toList();
     }
 
-    /** Frozen with its command, if that is to be, as a terminal or a supervisor would do. */
-    private void freeze(boolean withCommand) throws Exception {
-        PostgresServer server = PostgresServer.shared(18);
-        String database = server.newDatabase();
-        try {
-            Wrapper first = tree(server.libpqUrl(database), "node-a");
-            Tree tree = Tree.await(first).isWhole();
-            Wrapper second = tree(server.libpqUrl(database), "node-b");
-            second.awaitErr("standing by: node-a holds the key");
+    /** A terminal or a supervisor freezes the command together with highlander. */
+    @ParameterizedTest
+    @CsvSource({"AUTO, true", "NAMESPACE, false", "PORTABLE, false"})
+    void the_whole_tree_dies_with_a_frozen_wrapper_before_the_next_node_starts(GuardChoice means, boolean withCommand)
+            throws Exception {
+        Machine.assumeMeans(means);
+        Wrapper first = tree(means, "node-a");
+        Tree tree = Tree.await(first).isWhole();
+        Wrapper second = tree(means, "node-b");
+        second.awaitErr("standing by: node-a holds the key");
 
-            first.signal("STOP");
-            if (withCommand) {
-                Wrapper.signal("STOP", tree.processes().get(0).pid());
-            }
-
-            Tree.await(second).isWhole();
-            assertThat(tree.living()).isEmpty();
-            Path log = directory.resolve("node-b");
-            Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(log) && Files.size(log) > 0);
-            List<Double> earlier = stamps("node-a");
-            assertThat(earlier.get(earlier.size() - 1))
-                    .as("the last sign of the first one's command, and the first one of the second's")
-                    .isLessThan(stamps("node-b").get(0));
-
-            first.signal("CONT");
-
-            first.awaitErr(
-                    "highlander: job: the guard has killed sh at the end of its lease, since this process was late");
-            first.awaitErr("highlander: job: sh is stopped; standing by");
-            first.awaitErr("standing by: node-b holds the key");
-            first.signal("TERM");
-            assertThat(first.await()).isEqualTo(143);
-            assertThat(first.out()).filteredOn(line -> line.startsWith("up ")).hasSize(1);
-        } finally {
-            killAll();
-            server.dropDatabase(database);
+        first.signal("STOP");
+        if (withCommand) {
+            Wrapper.signal("STOP", tree.processes().get(0).pid());
         }
-    }
 
-    @Test
-    void the_whole_tree_dies_with_a_frozen_wrapper_before_the_next_node_starts() throws Exception {
-        freeze(false);
-    }
+        Tree.await(second).isWhole();
+        assertThat(tree.living()).isEmpty();
+        Path log = directory.resolve("node-b");
+        Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(log) && Files.size(log) > 0);
+        List<Double> earlier = stamps("node-a");
+        assertThat(earlier.get(earlier.size() - 1))
+                .as("the last sign of the first one's command, and the first one of the second's")
+                .isLessThan(stamps("node-b").get(0));
 
-    @Test
-    void also_when_the_command_is_frozen_with_it() throws Exception {
-        freeze(true);
+        first.signal("CONT");
+
+        first.awaitErr("highlander: job: the guard has killed sh at the end of its lease, since this process was late");
+        first.awaitErr("highlander: job: sh is stopped; standing by");
+        first.awaitErr("standing by: node-b holds the key");
+        first.signal("TERM");
+        assertThat(first.await()).isEqualTo(143);
+        assertThat(first.out()).filteredOn(line -> line.startsWith("up ")).hasSize(1);
     }
 
     /** What the command tells about its stop, and the status that the wrapper then ends with. */
     private List<String> lose(String onLoss) throws Exception {
-        try (PostgresServer own = PostgresServer.start(18)) {
-            Wrapper run = Wrapper.start(
-                    "run",
-                    "--key",
-                    "job",
-                    "--lease",
-                    LEASE,
-                    "--on-loss",
-                    onLoss,
-                    "--allow-visible-password",
-                    "--postgres",
-                    own.libpqUrl("postgres"),
-                    "--",
-                    "sh",
-                    "-c",
-                    "trap 'echo asked; exit 0' TERM; echo up; while :; do sleep 0.05; done");
-            started.add(run);
-            run.awaitOut("up");
+        Wrapper run = Wrapper.start(
+                "run",
+                "--key",
+                "job",
+                "--lease",
+                LEASE,
+                "--on-loss",
+                onLoss,
+                "--allow-visible-password",
+                "--postgres",
+                server.libpqUrl(database),
+                "--",
+                "sh",
+                "-c",
+                "trap 'echo asked; exit 0' TERM; echo up; while :; do sleep 0.2; done");
+        started.add(run);
+        run.awaitOut("up");
 
-            own.stop(Shutdown.IMMEDIATE);
+        shutOut();
 
-            run.awaitErr("highlander: job: sh is stopped; standing by");
-            killAll();
-            run.await(); // reads standard output to its end
-            return run.out();
-        }
+        run.awaitErr("highlander: job: sh is stopped; standing by");
+        run.close();
+        run.await(); // reads standard output to its end
+        return run.out();
     }
 
     @Test
@@ -157,16 +150,23 @@ class GuardDeadlineTest {
 
     @Test
     void the_whole_tree_dies_with_the_lock() throws Exception {
-        try (PostgresServer own = PostgresServer.start(18)) {
-            Wrapper run = tree(own.libpqUrl("postgres"), "node-a");
-            Tree tree = Tree.await(run).isWhole();
+        Wrapper run = tree(GuardChoice.AUTO, "node-a");
+        Tree tree = Tree.await(run).isWhole();
 
-            own.stop(Shutdown.IMMEDIATE);
+        shutOut();
 
-            run.awaitErr("highlander: job: sh is stopped; standing by");
-            assertThat(tree.living()).isEmpty();
-            assertThat(run.err()).noneMatch(line -> line.contains("guard"));
-            killAll();
+        run.awaitErr("highlander: job: sh is stopped; standing by");
+        assertThat(tree.living()).isEmpty();
+        assertThat(run.err()).noneMatch(line -> line.contains("guard"));
+    }
+
+    /** Ends the sessions of this test's nodes, and refuses new ones. */
+    private void shutOut() throws SQLException {
+        try (Connection admin = server.connect("postgres");
+                Statement statement = admin.createStatement()) {
+            statement.execute("alter database " + database + " allow_connections false");
+            statement.execute(
+                    "select pg_terminate_backend(pid) from pg_stat_activity where datname = '" + database + "'");
         }
     }
 }

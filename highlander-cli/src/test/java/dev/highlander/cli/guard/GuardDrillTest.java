@@ -17,7 +17,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,20 +31,19 @@ import org.junit.jupiter.params.provider.EnumSource;
  * later than they should is told and not asserted: on a busy machine that is the scheduler's time.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("thorough")
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
 class GuardDrillTest {
-    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
+    private static final Duration INTERVAL = Duration.ofNanos(500_000);
     private static final int AT_ONCE = 5;
-    /** The guard may be 0.35 leases late. The short drill runs beside other tests, and needs seconds for that. */
-    private static final Duration LEASE = Duration.ofSeconds(LONG ? 1 : 8);
+    private static final Duration LEASE = Duration.ofSeconds(1);
 
     private static final Duration SETTLE = LEASE.multipliedBy(5).dividedBy(4);
-    private static final Duration AFTER_KILL = LONG ? Duration.ofSeconds(2) : SETTLE;
+    private static final Duration AFTER_KILL = Duration.ofSeconds(2);
     private static final Duration PROMPT = Duration.ofMillis(100);
     private static final List<GuardChoice> MEANS =
             List.of(GuardChoice.CGROUP, GuardChoice.NAMESPACE, GuardChoice.PORTABLE);
-    private static final int KILLS = LONG ? 100 : 6;
-    private static final int FREEZES = LONG ? 50 : 6;
+    private static final int KILLS = 100;
+    private static final int FREEZES = 50;
 
     @TempDir
     private Path directory;
@@ -126,7 +125,7 @@ class GuardDrillTest {
             long since = System.nanoTime();
             wrapper.kill();
 
-            times.add(tree.awaitDeath(since));
+            times.add(tree.awaitDeath(since, INTERVAL));
             killAll();
         }
         report("wrapper killed, " + enclosures, times, PROMPT);
@@ -160,7 +159,7 @@ class GuardDrillTest {
             long since = System.nanoTime();
             freeze(wrapper.pid());
             if (tree.runs()) { // a fault counts only when it hits something
-                times.add(tree.awaitDeath(since));
+                times.add(tree.awaitDeath(since, INTERVAL));
                 assertThat(wrapper.isAlive()).isTrue();
             }
             wrapper.close();

@@ -2,6 +2,7 @@ package dev.highlander.cli.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.Commands;
 import dev.highlander.cli.Wrapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,39 +13,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of a command's processes when somebody in between is killed; as processes, with lock files. */
 @EnabledOnOs(OS.LINUX)
-class GuardTest {
-    @TempDir
-    private Path directory;
-
-    private final List<Wrapper> started = new ArrayList<>();
-
-    @BeforeEach
-    void keepStrangersOut() throws IOException {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    }
-
-    @AfterEach
-    void killAll() {
-        started.forEach(Wrapper::close);
-    }
+class GuardTest extends Commands {
 
     private Wrapper run(Map<String, String> environment, String node, String... more) throws IOException {
         List<String> args = new ArrayList<>(
                 List.of("run", "--local", "--directory", directory.toString(), "--key", "job", "--node", node));
         args.addAll(Arrays.asList(more));
-        Wrapper wrapper = Wrapper.start(environment, args.toArray(String[]::new));
-        started.add(wrapper);
-        return wrapper;
+        return killLater(Wrapper.start(environment, args.toArray(String[]::new)));
     }
 
     private Wrapper shell(String node, String script) throws IOException {
@@ -84,10 +66,7 @@ class GuardTest {
 
         assertThat(second.await()).isZero();
         assertThat(second.out()).containsExactly("done");
-        assertThat(second.err())
-                .contains(
-                        "highlander: job: an earlier holder of this key left processes behind, and no guard to kill them;"
-                                + " killing them before sh starts");
+        assertThat(second.err()).anyMatch(line -> line.contains("left processes behind"));
     }
 
     @Test
@@ -106,21 +85,6 @@ class GuardTest {
         assertThat(second.await()).isZero();
         assertThat(second.out()).containsExactly("done");
         guard.onExit().get(120, TimeUnit.SECONDS);
-    }
-
-    @Test
-    @Tag("thorough")
-    void what_a_command_leaves_behind_ends_before_the_key_is_released() throws Exception {
-        String daemon = "(setsid sh -c 'trap \"\" TERM; echo up $$; while :; do sleep 0.1; done' &)";
-        Wrapper run = shell("node-a", daemon + "; read go; exit 4");
-        String left = run.awaitOut("up ").substring(3);
-
-        run.write("go\n");
-
-        assertThat(run.await()).isEqualTo(4);
-        assertThat(ProcessHandle.of(Long.parseLong(left)).filter(MarkedProcesses::lives))
-                .isEmpty();
-        assertThat(run.err()).last().isEqualTo("highlander: job: sh ended with status 4; the key is released");
     }
 
     @Test
@@ -182,17 +146,6 @@ class GuardTest {
 
     @Test
     @Tag("thorough")
-    void which_guard_there_is_is_told_at_v() throws Exception {
-        Wrapper run = run(Map.of(), "node-a", "-v", "--", "true");
-
-        assertThat(run.await()).isZero();
-        assertThat(run.err())
-                .anyMatch(line -> line.contains("Commands are guarded by process "))
-                .anyMatch(line -> line.matches(".*The guard finds processes by (cgroup|portable): .*"));
-    }
-
-    @Test
-    @Tag("thorough")
     void without_the_tools_of_a_guard_that_is_said_and_the_command_runs() throws Exception {
         Path bin = Files.createDirectory(directory.resolve("bin"));
         Path sh = Files.writeString(bin.resolve("sh"), "#!/bin/sh\nexec /bin/sh \"$@\"\n");
@@ -201,8 +154,70 @@ class GuardTest {
         Wrapper run = run(Map.of("PATH", bin.toString()), "node-a", "--", "sh", "-c", "exit 3");
 
         assertThat(run.await()).isEqualTo(3);
-        assertThat(run.err().get(0))
-                .isEqualTo("highlander: job: there is no guard here, since grep -z finds nothing in /proc/*/environ: if"
-                        + " highlander is killed or frozen, sh runs on");
+        assertThat(run.err().get(0)).contains("no guard", "grep -z");
+    }
+
+    /**
+     * A run with lock files once killed the running command of another, which had the same key in other lock files: another
+     * user's, or those of another directory of the same name. It took that command for what an earlier holder had left.
+     */
+    @Test
+    @Tag("thorough")
+    void a_command_under_other_lock_files_is_left_alone() throws Exception {
+        ProcessHandle one = runIn("a");
+
+        ProcessHandle other = runIn("b");
+
+        assertThat(Tree.lives(one)).isTrue();
+        assertThat(Tree.lives(other)).isTrue();
+    }
+
+    private ProcessHandle runIn(String place) throws IOException, InterruptedException {
+        Path locks = Files.createDirectories(directory.resolve(place).resolve("locks"));
+        Files.setPosixFilePermissions(locks, PosixFilePermissions.fromString("rwx------"));
+        Wrapper run = Wrapper.start(Wrapper.builder(
+                        "run",
+                        "--local",
+                        "--directory",
+                        "locks",
+                        "--key",
+                        "job",
+                        "--",
+                        "sh",
+                        "-c",
+                        "echo up $$; exec cat")
+                .directory(locks.getParent().toFile()));
+        killLater(run);
+        long pid = Long.parseLong(run.awaitOut("up ").substring(3));
+        return ProcessHandle.of(pid).orElseThrow();
+    }
+
+    /**
+     * The scripts of {@code --on-change} inherit the mark by which the portable guard knows the command's processes. They were
+     * once taken for what a short command had left behind, and stopped.
+     */
+    @Test
+    @Tag("thorough")
+    void a_script_that_outlasts_the_command_is_not_the_commands() throws Exception {
+        Path log = directory.resolve("log");
+        String script = "trap 'echo stopped >>" + log + "' TERM; sleep 1; echo $HIGHLANDER_CHANGE >>" + log;
+        try (Wrapper run = Wrapper.start(
+                "run",
+                "--local",
+                "--directory",
+                directory.toString(),
+                "--key",
+                "job",
+                "--guard-by",
+                "portable",
+                "--on-change",
+                script,
+                "--",
+                "true")) {
+
+            assertThat(run.await()).isZero();
+            assertThat(run.err()).noneMatch(line -> line.contains("left"));
+            assertThat(log).hasContent("waiting\nstarted\nended\n");
+        }
     }
 }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * stayed zombies, until there was no process id left and the command was stopped.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("thorough")
 class LeftSleepsTest {
     private static final int DEADLINES = 8;
 

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 class ListenAutoTest {
-    private static final Duration LEASE = Duration.ofSeconds(8);
+    /** So long that a stall of the machine can't be mistaken for a settle. */
+    private static final Duration LEASE = Duration.ofSeconds(16);
     /** Every takeover without a certificate takes longer: a settle, less the time since the last heartbeat. */
     private static final Duration SETTLED = LEASE.multipliedBy(3).dividedBy(4);
 
@@ -117,9 +118,9 @@ class ListenAutoTest {
 
     @Test
     void without_it_the_settle_after_a_kill_names_the_option_and_a_first_start_does_not() throws Exception {
-        holder = run(postgres, "echo up; exec sleep 1000", "--lease=" + LEASE);
+        holder = run(postgres, "echo up; exec sleep 1000", "--lease=8s");
         holder.awaitOut("up");
-        standby = run(postgres, "true", "--lease=" + LEASE);
+        standby = run(postgres, "true", "--lease=8s");
         standby.awaitErr("standing by");
 
         holder.kill();

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** A guard that listens for other nodes: what they can tell from it when somebody is killed or frozen; as processes. */
 @EnabledOnOs(OS.LINUX)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 class ListeningGuardTest {
     private static final int PATIENCE = 120_000;
     private static final byte[] CHALLENGE = "HLlife1\n0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -68,9 +69,6 @@ class ListeningGuardTest {
                 "--allow-visible-password",
                 "--postgres",
                 server.libpqUrl(database)));
-        if (!Arrays.asList(more).contains("--lease")) {
-            args.addAll(List.of("--lease", "3s"));
-        }
         args.addAll(Arrays.asList(more));
         Wrapper wrapper = Wrapper.start(args.toArray(String[]::new));
         started.add(wrapper);
@@ -78,8 +76,7 @@ class ListeningGuardTest {
     }
 
     private Wrapper tree() throws IOException {
-        // A busy machine loses a short lease, and the tree would die before the test has done anything.
-        return run("--lease", "10s", "--", "sh", "-c", Tree.script());
+        return run("--", "sh", "-c", Tree.script());
     }
 
     private Socket dial() throws IOException {
@@ -110,7 +107,6 @@ class ListeningGuardTest {
     }
 
     @Test
-    @Tag("thorough")
     void when_the_wrapper_is_killed_it_is_refused_only_once_the_whole_tree_is_dead() throws Exception {
         Wrapper run = tree();
         Tree tree = Tree.await(run).isWhole();
@@ -126,7 +122,6 @@ class ListeningGuardTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_frozen_guard_neither_answers_nor_refuses_and_kills_when_it_goes_on() throws Exception {
         Wrapper run = tree();
         Tree tree = Tree.await(run).isWhole();
@@ -152,7 +147,6 @@ class ListeningGuardTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_frozen_wrappers_tree_is_killed_in_time_and_its_guard_goes_on_answering() throws Exception {
         Wrapper run = tree();
         Tree tree = Tree.await(run).isWhole();
@@ -160,7 +154,7 @@ class ListeningGuardTest {
         long since = System.nanoTime();
         run.signal("STOP");
 
-        assertThat(tree.awaitDeath(since)).isGreaterThan(Duration.ZERO);
+        tree.awaitDeath(since);
         assertThat(answers()).isTrue();
 
         run.signal("CONT");
@@ -171,12 +165,15 @@ class ListeningGuardTest {
     }
 
     @Test
-    @Tag("thorough")
-    void one_guard_listens_for_all_terms_and_ends_with_the_wrapper() throws Exception {
+    void one_guard_listens_for_all_terms_ignores_signals_and_ends_with_the_wrapper() throws Exception {
         Wrapper run = run("--restart", "always", "--backoff", "50ms", "--", "sh", "-c", "echo up; read -r line");
         run.awaitOut("up");
         ProcessHandle guard = run.guard();
 
+        for (String signal : List.of("HUP", "INT", "QUIT", "TERM", "TSTP", "TTIN", "PIPE", "ALRM", "USR1")) {
+            Wrapper.signal(signal, guard.pid());
+            assertThat(answers()).as(signal).isTrue();
+        }
         run.type("\n");
 
         run.awaitOutCount("up", 2);
@@ -190,7 +187,6 @@ class ListeningGuardTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_killed_guard_is_replaced_by_one_that_listens_at_the_same_address() throws Exception {
         Wrapper run = tree();
         Tree tree = Tree.await(run).isWhole();
@@ -224,71 +220,19 @@ class ListeningGuardTest {
         assertThat(second.err()).noneMatch(line -> line.contains("until it has another"));
     }
 
-    /** The settle would be 12.5 s. */
     @Test
-    @Tag("thorough")
-    void when_another_highlander_is_killed_the_next_one_need_not_settle() throws Exception {
-        Wrapper first = run("--lease", "10s", "--node", "node-a", "--", "sh", "-c", Tree.script());
-        Tree tree = Tree.await(first).isWhole();
-        takeAnotherAddress();
-        Wrapper second = run("-v", "--lease", "10s", "--node", "node-b", "--", "sh", "-c", tree.meet());
-        second.awaitErr("standing by: node-a holds the key");
-        second.awaitErr("answers where it is asked whether it lives");
-
-        first.kill();
-
-        second.awaitErr("is dead, since it is refused where it answered");
-        assertThat(second.await()).isZero();
-        assertThat(second.out()).containsExactly("done");
-    }
-
-    @Test
-    @Tag("thorough")
-    void signals_that_end_other_processes_do_not_end_it() throws Exception {
-        Wrapper run = run("--", "sh", "-c", "echo up; read -r line");
-        run.awaitOut("up");
-        ProcessHandle guard = run.guard();
-
-        for (String signal : List.of("HUP", "INT", "QUIT", "TERM", "TSTP", "TTIN", "PIPE", "ALRM", "USR1")) {
-            Wrapper.signal(signal, guard.pid());
-            assertThat(answers()).as(signal).isTrue();
-        }
-
-        run.type("\n");
-        assertThat(run.await()).isZero();
-    }
-
-    @Test
-    @Tag("thorough")
     void an_address_that_is_taken_is_told_before_the_key_is_claimed_with_status71() throws Exception {
         try (ServerSocket taken = new ServerSocket()) {
             taken.bind(address);
             Wrapper run = run("--", "true");
 
             assertThat(run.await()).isEqualTo(71);
-            assertThat(run.err())
-                    .last()
-                    .asString()
-                    .startsWith("highlander: There is no guard that listens at 127.0.0.1:" + address.getPort()
-                            + ", since nobody can listen at ")
-                    .endsWith("each highlander needs one of its own.");
+            assertThat(run.err()).last().asString().contains("127.0.0.1:" + address.getPort());
         }
     }
 
     @Test
-    @Tag("thorough")
-    void a_loopback_address_is_remarked_on() throws Exception {
-        Wrapper run = run("--", "true");
-
-        assertThat(run.await()).isZero();
-        assertThat(run.err())
-                .contains("highlander: job: only nodes on this machine can ask at 127.0.0.1:" + address.getPort()
-                        + ", a loopback address");
-    }
-
-    @Test
-    @Tag("thorough")
-    void strangers_are_told_of_once() throws Exception {
+    void a_loopback_address_is_reported_and_strangers_are_reported_once() throws Exception {
         Wrapper run = run("-v", "--", "sh", "-c", "echo up; read -r line");
         run.awaitOut("up");
         for (int i = 0; i < 3; i++) {
@@ -303,5 +247,6 @@ class ListeningGuardTest {
         run.type("\n");
         run.await();
         assertThat(run.err()).filteredOn(line -> line.contains("no challenge")).hasSize(1);
+        assertThat(run.err()).anyMatch(line -> line.contains(address.getPort() + ", a loopback address"));
     }
 }

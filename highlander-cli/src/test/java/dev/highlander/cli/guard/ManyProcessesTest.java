@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * took the command for dead. With a small stack 2200 are too many.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("thorough")
 class ManyProcessesTest {
     /** The least that Linux gives to arguments and variables, whatever the stack. */
     private static final int ROOM = 128 * 1024;

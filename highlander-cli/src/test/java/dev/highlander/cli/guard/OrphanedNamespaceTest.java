@@ -6,6 +6,7 @@ import dev.highlander.internal.lifeline.ListenAddress;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.condition.OS;
  * Ordinary processes stand for the namespace here, since the kernel does not end those.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("thorough")
 class OrphanedNamespaceTest {
     private static final long LONGEST_MILLIS = 10_000;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The one guard of an agent, with commands that are hard to kill. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 class SharedGuardTest extends Agents {
     private static String job(String key) {
         return key + ":\n  grace: 200ms\n  shell: |\n" + Tree.script().indent(4);
@@ -44,7 +45,6 @@ class SharedGuardTest extends Agents {
 
     @ParameterizedTest
     @EnumSource(names = {"CGROUP", "PORTABLE"})
-    @Tag("thorough")
     void all_jobs_of_a_frozen_agent_are_dead_before_another_node_starts(GuardChoice means) throws Exception {
         usePostgres("8s");
         Wrapper agent = agent(means);
@@ -64,7 +64,6 @@ class SharedGuardTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_killed_guard_is_replaced_and_all_jobs_start_anew_under_it() throws Exception {
         Wrapper agent = agent(GuardChoice.AUTO);
         Tree first = Tree.await(agent, "one: ", 1).isWhole();

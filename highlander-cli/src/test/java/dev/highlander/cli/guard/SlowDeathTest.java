@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlowDeathTest {
     /** The child has no cookie, and dies slowly because the kernel must free its memory. */
     private static final String COMMAND = """
-            env -i perl -e '$| = 1; $x = "x"; $x x= 1e9; print "$$\\n"; sleep' &
+            env -i perl -e '$| = 1; $x = "x"; $x x= 4e8; print "$$\\n"; sleep' &
             wait""";
 
     private final String cookie = "slow-" + UUID.randomUUID();

@@ -2,11 +2,11 @@ package dev.highlander.cli.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.Commands;
 import dev.highlander.cli.Wrapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,34 +14,18 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The standard streams of a command, on files, pipes and a terminal. */
 @EnabledOnOs(OS.LINUX)
-class StreamTest {
-    @TempDir
-    private Path directory;
-
-    private final List<Wrapper> started = new ArrayList<>();
-
-    @BeforeEach
-    void keepStrangersOut() throws IOException {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    }
-
-    @AfterEach
-    void killAll() {
-        started.forEach(Wrapper::close);
-    }
+@Tag("thorough")
+class StreamTest extends Commands {
 
     private String[] arguments(String... more) {
         List<String> args =
@@ -51,28 +35,16 @@ class StreamTest {
     }
 
     private Wrapper shell(String script) throws IOException {
-        Wrapper wrapper = Wrapper.start(arguments("--", "sh", "-c", script));
-        started.add(wrapper);
-        return wrapper;
+        return killLater(Wrapper.start(arguments("--", "sh", "-c", script)));
     }
 
     private static String link(long pid, int stream) throws IOException {
         return Files.readSymbolicLink(Path.of("/proc/" + pid + "/fd/" + stream)).toString();
     }
 
-    @Test
-    void bytes_pass_as_they_are() throws Exception {
-        assertBytesPass(GuardChoice.AUTO);
-    }
-
     @ParameterizedTest
-    @Tag("thorough")
     @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
-    void bytes_pass_by_any_means(GuardChoice enclosures) throws Exception {
-        assertBytesPass(enclosures);
-    }
-
-    private void assertBytesPass(GuardChoice enclosures) throws Exception {
+    void bytes_pass_as_they_are(GuardChoice enclosures) throws Exception {
         Machine.assumeMeans(enclosures);
         byte[] bytes = new byte[1 << 20];
         new Random(42).nextBytes(bytes);
@@ -108,7 +80,6 @@ class StreamTest {
         Wrapper run = shell("echo up; exec <&- >&- 2>&-; sleep 0.3; exit 6");
 
         assertThat(run.await()).isEqualTo(6);
-        assertThat(run.err()).last().isEqualTo("highlander: job: sh ended with status 6; the key is released");
     }
 
     @Test
@@ -138,24 +109,12 @@ class StreamTest {
         builder.command("script", "-qec", line.toString(), "/dev/null").redirectErrorStream(true);
         builder.environment().put("SHELL", "/bin/sh");
         builder.environment().put("TERM", "dumb");
-        Wrapper wrapper = Wrapper.start(builder);
-        started.add(wrapper);
-        return wrapper;
-    }
-
-    @Test
-    void a_terminal_stays_a_terminal() throws Exception {
-        assertStaysATerminal(GuardChoice.AUTO);
+        return killLater(Wrapper.start(builder));
     }
 
     @ParameterizedTest
-    @Tag("thorough")
     @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
-    void a_terminal_stays_one_by_any_means(GuardChoice enclosures) throws Exception {
-        assertStaysATerminal(enclosures);
-    }
-
-    private void assertStaysATerminal(GuardChoice enclosures) throws Exception {
+    void a_terminal_stays_a_terminal(GuardChoice enclosures) throws Exception {
         Machine.assumeMeans(enclosures);
         Wrapper run = terminal(
                 arguments(

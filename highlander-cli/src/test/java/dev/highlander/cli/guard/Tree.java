@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 public record Tree(List<ProcessHandle> processes) {
     private static final List<String> NAMES = List.of("up", "bare", "orphan", "session", "hidden");
 
-    /** Each writes, every few milliseconds, the time to {@code log}. */
+    /** Each writes, five times a second, the time to {@code log}. */
     static String script(Path log) {
-        return script("read -r now idle </proc/uptime; echo $now >>" + log + "; sleep 0.01");
+        return script("read -r now idle </proc/uptime; echo $now >>" + log + "; sleep 0.2");
     }
 
     /** They do nothing. */
@@ -77,11 +77,15 @@ public record Tree(List<ProcessHandle> processes) {
 
     /** Waits until all are dead, and returns how long that took, counted from {@code since}. */
     Duration awaitDeath(long since) {
+        return awaitDeath(since, Duration.ofMillis(50));
+    }
+
+    Duration awaitDeath(long since, Duration interval) {
         while (living().findAny().isPresent()) {
             assertThat(System.nanoTime() - since)
                     .as("nanoseconds, and still alive: %s", living().toList())
                     .isLessThan(TimeUnit.MINUTES.toNanos(2));
-            LockSupport.parkNanos(500_000);
+            LockSupport.parkNanos(interval.toNanos());
         }
         return Duration.ofNanos(System.nanoTime() - since);
     }

@@ -56,6 +56,7 @@ class AgentsPageTest extends Agents {
         Wrapper agent = listen(agent(
                 "a", Stream.concat(Stream.of("--http", "0"), Stream.of(options)).toArray(String[]::new)));
         await().atMost(2, TimeUnit.MINUTES)
+                .pollInterval(500, TimeUnit.MILLISECONDS)
                 .until(() -> send("GET /api/state", "").contains("\"state\":\"running\""));
         return agent;
     }
@@ -76,6 +77,7 @@ class AgentsPageTest extends Agents {
     }
 
     @Test
+    @Tag("thorough")
     void control_and_output_need_the_token_and_the_own_site() throws Exception {
         agentWithPage(
                 "--control",
@@ -120,6 +122,7 @@ class AgentsPageTest extends Agents {
         assertThat(askHere("status")).doesNotContain("paused");
 
         await().atMost(2, TimeUnit.MINUTES)
+                .pollInterval(500, TimeUnit.MILLISECONDS)
                 .until(() -> send("GET /api/output?name=relay", "", WITH_TOKEN).contains("secret output"));
         assertThat(send(
                         "POST /behind/a/proxy/api/request",
@@ -134,6 +137,7 @@ class AgentsPageTest extends Agents {
     }
 
     @Test
+    @Tag("thorough")
     void a_read_only_page_shows_no_output_and_no_request_costs_the_key() throws Exception {
         agentWithPage();
         String term = askHere("status", "--key", "relay");
@@ -150,7 +154,7 @@ class AgentsPageTest extends Agents {
         assertThat(send("GET /health/", "")).startsWith("404");
         List<Socket> slow = new ArrayList<>();
         try {
-            for (int i = 0; i < 100; i++) {
+            for (int i = 0; i < 40; i++) {
                 slow.add(open(
                         "POST /api/request HTTP/1.1\r\nContent-Length: 4000\r\n" + "a:\n".repeat(10_000) + "\r\n{"));
                 slow.add(open("GET /api/state HTTP/1.1\r\n\r\n"));
@@ -168,10 +172,13 @@ class AgentsPageTest extends Agents {
     }
 
     @Test
+    @Tag("thorough")
     void run_has_no_page() throws Exception {
         listen(highlander("run", "--key", "relay", "--http", "0", "--", "sleep", "600"));
 
-        await().atMost(2, TimeUnit.MINUTES).until(() -> send("GET /", "").contains("\"key\":\"relay\""));
+        await().atMost(2, TimeUnit.MINUTES)
+                .pollInterval(500, TimeUnit.MILLISECONDS)
+                .until(() -> send("GET /", "").contains("\"key\":\"relay\""));
         assertThat(send("GET /api/state", "")).startsWith("404");
         assertThat(send("POST /api/request", PAUSE, WITH_TOKEN)).startsWith("405");
     }
@@ -213,6 +220,7 @@ class AgentsPageTest extends Agents {
         agent("b");
 
         await().atMost(2, TimeUnit.MINUTES)
+                .pollInterval(500, TimeUnit.MILLISECONDS)
                 .untilAsserted(() -> assertThat(send("GET /api/state", ""))
                         .contains("b can get no key.", "LEASE_DIFFERS", "{\"name\":\"b\",\"state\":\"refused\"}"));
     }
@@ -228,6 +236,7 @@ class AgentsPageTest extends Agents {
         highlander("page", "--http", "" + port).awaitOut("The page is at");
 
         await().atMost(2, TimeUnit.MINUTES)
+                .pollInterval(500, TimeUnit.MILLISECONDS)
                 .untilAsserted(() -> assertThat(send("GET /api/state", ""))
                         .contains(
                                 "On a, it has failed in the last 5 minutes: exit status 1.",

@@ -74,4 +74,14 @@ class SlowClientsTest {
         assertThat(answerTo("GET /% HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400");
         assertThat(answerTo("hello\r\n\r\n")).startsWith("HTTP/1.1 400");
     }
+
+    /** Connections must not take all file descriptors, because highlander needs one to give the guard its next deadline. */
+    @Test
+    void the_oldest_connection_is_closed_when_there_are_too_many() throws Exception {
+        for (int i = 0; i < 80; i++) {
+            ask("");
+        }
+
+        assertThat(open.get(0).getInputStream().read()).isEqualTo(-1);
+    }
 }

@@ -15,16 +15,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Each update of highlander or of Java once left 11 MB more in the cache of every user: the launcher was to keep four archives
- * of classes, and took none away.
- */
-@DisabledOnOs(OS.WINDOWS)
-class OldArchivesTest {
+/** The class archives that the launcher makes in the background, with a script in the place of Java. */
+@EnabledOnOs(OS.LINUX)
+class ArchiveCacheTest {
     @TempDir
     private Path temp;
 
@@ -41,7 +38,7 @@ class OldArchivesTest {
         Files.writeString(java, """
                 #!/bin/sh
                 for word; do case $word in
-                -XX:ArchiveClassesAtExit=*) echo classes >"${word#*=}" ;;
+                -XX:ArchiveClassesAtExit=*) cat /proc/self/oom_score_adj >"${word#*=}" ;;
                 esac; done
                 """);
         Files.writeString(temp.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
@@ -56,8 +53,9 @@ class OldArchivesTest {
         }
     }
 
+    /** Each archive takes 11 MB. If memory is short while one is made, the system must not kill the command instead. */
     @Test
-    void four_are_kept() throws Exception {
+    void four_are_kept_and_the_process_that_makes_one_is_killed_first() throws Exception {
         for (int i = 1; i <= 6; i++) {
             Path old = Files.createFile(cache.resolve("classes-" + i + ".jsa"));
             Files.setLastModifiedTime(old, FileTime.from(Instant.parse("2020-01-0" + i + "T00:00:00Z")));
@@ -73,5 +71,7 @@ class OldArchivesTest {
                 .until(() -> archives().stream().noneMatch(name -> name.contains("making"))
                         && archives().size() <= 4);
         assertThat(archives()).contains("classes-4.jsa", "classes-5.jsa", "classes-6.jsa");
+        assertThat(archives())
+                .anySatisfy(name -> assertThat(cache.resolve(name)).hasContent("1000\n"));
     }
 }
