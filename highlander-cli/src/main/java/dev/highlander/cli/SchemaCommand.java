@@ -21,8 +21,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "schema",
-        customSynopsis = "highlander schema [--database NAME] [--namespace NAME] [--schema SCHEMA] [--lease TIME]"
-                + " [--grant-to ROLE[,ROLE]] [--job-records] [--job-output] [--flow-schema NAMESPACE]%n",
+        customSynopsis = "highlander schema [--database NAME] [--namespace NAME] [--schema SCHEMA] [OPTIONS]%n",
         header = "Prints the tables that highlander needs, or its rights in Kubernetes or Redis.",
         description = {
             "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
