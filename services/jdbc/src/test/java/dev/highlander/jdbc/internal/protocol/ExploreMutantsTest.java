@@ -12,30 +12,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Without any one of the rules two copies run, or a token falls, and the exploration sees it. */
+@Tag("thorough")
 final class ExploreMutantsTest {
+    static Stream<Mutant> mutants() {
+        return Mutant.explored();
+    }
+
     @ParameterizedTest
-    @MethodSource
+    @MethodSource("mutants")
     void is_found(Mutant mutant) {
-        assertFound(mutant);
-    }
-
-    /** One fault or none shows them, so they are found at once. */
-    static Stream<Mutant> is_found() {
-        return Mutant.explored().filter(mutant -> worldOf(mutant).faults() < 2);
-    }
-
-    @ParameterizedTest
-    @MethodSource
-    @Tag("thorough")
-    void is_found_with_two_faults(Mutant mutant) {
-        assertFound(mutant);
-    }
-
-    static Stream<Mutant> is_found_with_two_faults() {
-        return Mutant.explored().filter(mutant -> worldOf(mutant).faults() == 2);
-    }
-
-    private static void assertFound(Mutant mutant) {
         Exploration outcome = Exploration.of(worldOf(mutant), mutant.rules, mutant.mistakes);
         System.out.println("Exploration, " + mutant + ": " + outcome.account());
 

@@ -2,29 +2,21 @@ package dev.highlander.jdbc.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.explore.Seeds;
 import dev.highlander.explore.SimJudge;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The real protocol in a world of faults: never two copies, and tokens that rise. */
 final class SimulationTest {
-    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     @Test
     void never_two_copies_and_tokens_rise() {
-        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 150), false);
+        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", Seeds.count(450, 2_650)), false);
     }
 
     @Test
     void never_two_copies_with_certificates_of_death() {
-        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", 100), true);
-    }
-
-    @Test
-    @Tag("thorough")
-    void never_two_copies_and_tokens_rise_in_many_more_worlds() {
-        run(1_000_000, LONG ? 2_500 : 300, false);
-        run(1_000_000, LONG ? 2_500 : 200, true);
+        run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", Seeds.count(300, 2_600)), true);
     }
 
     /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */

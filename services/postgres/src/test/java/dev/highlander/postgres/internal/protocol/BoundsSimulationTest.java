@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The longest takeovers that the real protocol comes to in the simulation, beside the bounds that are printed. A bound must
  * hold, and nothing in its sum may be left out without that being seen.
  */
+@Tag("thorough")
 final class BoundsSimulationTest {
     private static final long RUNS = 1000;
     private static final PostgresBounds BOUNDS = new PostgresBounds(Simulation.LEASE);

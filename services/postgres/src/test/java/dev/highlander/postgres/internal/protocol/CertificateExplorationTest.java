@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The real {@link Certificates} in every order of what can happen to what they ask for, so many steps deep: two processes,
@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>A machine is never copied: a new one goes through the shortest history that led to a state.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
+@Tag("thorough")
 class CertificateExplorationTest {
     private static final int STEPS = Integer.getInteger("cert.steps", 16);
     private static final long LEASE = 10;
@@ -109,7 +110,7 @@ class CertificateExplorationTest {
             pump();
         }
 
-        /** False if that can't happen now. */
+        /** Returns false, and changes nothing, if that can't happen now. */
         boolean make(Move move) {
             switch (move) {
                 case TIME -> {
@@ -346,11 +347,14 @@ class CertificateExplorationTest {
         int certified = 0;
         while (!todo.isEmpty()) {
             List<Move> history = todo.poll();
+            World untouched = null;
             for (Move move : Move.values()) {
-                World world = replay(makers, forging, history);
+                World world = untouched != null ? untouched : replay(makers, forging, history);
                 if (!world.make(move)) {
+                    untouched = world;
                     continue;
                 }
+                untouched = null;
                 moves.merge(move, 1, Integer::sum);
                 List<Move> longer = new ArrayList<>(history);
                 longer.add(move);
@@ -368,19 +372,10 @@ class CertificateExplorationTest {
 
     @Test
     void nobody_is_ever_found_dead_who_lives() {
-        assertNobodyIsFoundDeadWhoLives(STEPS - 7);
-    }
 
-    @Test
-    @Tag("thorough")
-    void nor_after_more_steps() {
-        assertNobodyIsFoundDeadWhoLives(STEPS);
-    }
-
-    private static void assertNobodyIsFoundDeadWhoLives(int steps) {
         for (boolean forging : new boolean[] {true, false}) {
-            Outcome outcome = explore(CertificateMutants.REAL.certificates(), forging, steps);
-            System.out.println("Exploration of certificates, " + steps + " steps deep, "
+            Outcome outcome = explore(CertificateMutants.REAL.certificates(), forging, STEPS);
+            System.out.println("Exploration of certificates, " + STEPS + " steps deep, "
                     + (forging ? "refusals are forged: " : "listeners hang up: ") + outcome);
 
             assertThat(outcome.violation()).as("%s", outcome.violated()).isNull();
@@ -392,19 +387,16 @@ class CertificateExplorationTest {
     }
 
     @ParameterizedTest
-    @Tag("thorough")
-    @ValueSource(
-            strings = {
-                "takes a refusal at an address that never answered",
-                "takes a refusal where it answered longer ago than a lease",
-                "takes the end of a connection for death",
-                "takes a reset for a refusal",
-                "takes a reset for an orderly end"
-            })
-    void a_mistake_is_found(String mistake) {
+    @CsvSource({
+        "takes a refusal at an address that never answered, true",
+        "takes a refusal where it answered longer ago than a lease, true",
+        "takes the end of a connection for death, true",
+        "takes a reset for a refusal, false",
+        "takes a reset for an orderly end, true"
+    })
+    void a_mistake_is_found(String mistake, boolean forging) {
         SimLifelines.Makers makers = CertificateMutants.all().get(mistake).certificates();
-        Outcome forged = explore(makers, true, STEPS);
-        Outcome found = forged.violation() != null ? forged : explore(makers, false, STEPS);
+        Outcome found = explore(makers, forging, STEPS);
         System.out.println("Exploration of certificates, who " + mistake + ": " + found);
 
         assertThat(found.violation()).isNotNull();

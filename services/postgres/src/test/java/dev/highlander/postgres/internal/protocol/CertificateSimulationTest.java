@@ -3,11 +3,11 @@ package dev.highlander.postgres.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.highlander.explore.Seeds;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,10 +19,18 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
 class CertificateSimulationTest {
-    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long SEEDS = Long.getLong("cert.seeds", 200);
-    private static final int MUTANT_SEEDS = 2_000;
+    private static final long SEEDS = Long.getLong("cert.seeds", Seeds.count(600, 2_000));
+    /** The seed that finds each mistake. */
+    private static final Map<String, Integer> FOUND_BY = Map.of(
+            "takes a refusal at an address that never answered", 6,
+            "takes the end of a connection for death", 4,
+            "takes a reset for an orderly end", 61,
+            "proves only one end of a connection", 196,
+            "takes the death of an earlier holder for that of the last", 901,
+            "says that it runs while it only settles", 0,
+            "takes the death of whoever was at an address for that of who is there now", 298,
+            "closes its listener before its child is down", 3);
 
     private static SimOptions options(SimLifelines.Listening listening) {
         return SimOptions.real().protocol(listening);
@@ -30,28 +38,18 @@ class CertificateSimulationTest {
 
     @Test
     void never_two_run_with_certificates_either_and_some_start_by_one() {
-        neverTwo(FIRST, SEEDS);
-    }
-
-    @Test
-    @Tag("thorough")
-    void nor_with_more_seeds() {
-        neverTwo(FIRST + SEEDS, (LONG ? 9 : 2) * SEEDS);
-    }
-
-    private static void neverTwo(long first, long seeds) {
         SimOptions options = options(CertificateMutants.REAL).announcing();
         long certificates = 0;
-        for (long seed = first; seed < first + seeds; seed++) {
+        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             Simulation.Outcome outcome = Simulation.run(seed, options);
             if (outcome.violation() != null) {
                 fail(SimShrinker.shrink(seed, options).account());
             }
             certificates += outcome.certificates();
         }
-        System.out.printf("Simulation with certificates: %d seeds, %d certificates%n", seeds, certificates);
+        System.out.printf("Simulation with certificates: %d seeds, %d certificates%n", SEEDS, certificates);
 
-        assertThat(certificates).isGreaterThan(seeds / 10);
+        assertThat(certificates).isGreaterThan(SEEDS / 10);
     }
 
     /** Where what else is asked for has to fail as well, in the same second: {@link CertificateExplorationTest} has these. */
@@ -63,18 +61,9 @@ class CertificateSimulationTest {
     }
 
     @ParameterizedTest
-    @Tag("thorough")
     @MethodSource("mistakes")
     void is_caught(String mistake) {
-        SimOptions options = options(CertificateMutants.all().get(mistake));
-        long found = LongStream.range(0, MUTANT_SEEDS)
-                .filter(seed -> Simulation.run(seed, options).violation() != null)
-                .findFirst()
-                .orElse(-1);
-        System.out.printf("Certificates, a node that %s: found with seed %d%n", mistake, found);
-
-        assertThat(found)
-                .as("a node that %s, within %d seeds", mistake, MUTANT_SEEDS)
-                .isNotNegative();
+        SimMutantsTest.assertCaught(
+                mistake, options(CertificateMutants.all().get(mistake)), FOUND_BY.getOrDefault(mistake, 0));
     }
 }

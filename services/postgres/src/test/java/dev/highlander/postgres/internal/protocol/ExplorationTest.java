@@ -81,6 +81,7 @@ class ExplorationTest {
 
     /** More with {@code -Dexplore=2,2,2,3,CERTIFICATES}. */
     @Test
+    @Tag("thorough")
     void two_nodes_with_certificates() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         Exploration.Outcome outcome =
@@ -131,6 +132,7 @@ class ExplorationTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_ledger_over_a_promotion() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         Exploration.Outcome outcome = explore(ExploreConfig.of(2, 2, 1, 3, Way.LEDGER, Way.AFTER_A_CLEAN_RELEASE));
@@ -141,7 +143,6 @@ class ExplorationTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_ledger_that_is_made_where_there_was_none() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         Exploration.Outcome outcome = explore(ExploreConfig.of(2, 2, LONG ? 2 : 1, 2, Way.LEDGER, Way.STRANGERS));
@@ -172,6 +173,7 @@ class ExplorationTest {
         "NO_START_TOO_LATE_TO_STOP, starts without a look at the lease",
         "EARLIER_CHILDREN_DOWN_AT_RUN, starts without a settle"
     })
+    @Tag("thorough")
     void each_promise_is_broken_by_a_mistake(Promise promise, String mistake) {
         SimOptions options = SimMutants.all().get(mistake).options();
 

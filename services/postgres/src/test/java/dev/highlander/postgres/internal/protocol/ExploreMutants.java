@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * The rules of {@code proof/spec}, each with mistakes that drop it, and how much is to be explored to see two children run
- * because of it. Each build explores the first mistake of each rule. Of rule 8 it is the protocol's part, with certificates
+ * because of it. Of rule 8 it is the protocol's part, with certificates
  * that come at any time; {@link CertificateExplorationTest} has what makes one. That who only settles says nothing takes three
  * nodes to see, so it is the simulation's.
  */
@@ -33,7 +33,7 @@ final class ExploreMutants {
     static List<Mutant> all() {
         ExploreConfig small = ExploreConfig.of(2, 2, 1, 2);
         ExploreConfig clean = ExploreConfig.of(2, 2, 1, 2, Way.AFTER_A_CLEAN_RELEASE);
-        ExploreConfig two = ExploreConfig.of(2, 2, 2, 2);
+        ExploreConfig two = ExploreConfig.of(2, 2, 2, 2).kinds(Fault.SERVER_ENDS_A_SESSION);
         ExploreConfig twoClean = ExploreConfig.of(2, 2, 2, 2, Way.AFTER_A_CLEAN_RELEASE);
         List<Mutant> all = new ArrayList<>();
         add(
@@ -44,7 +44,11 @@ final class ExploreMutants {
         add(all, 1, "keeps evidence over a reconnect", twoClean);
         add(all, 2, "starts before the reply to run", clean);
         add(all, 3, "releases when the stop begins", small);
-        add(all, 3, "says clean of a term that never ran", ExploreConfig.of(2, 2, 2, 2, Way.OTHERS_COME_LATER));
+        add(
+                all,
+                3,
+                "says clean of a term that never ran",
+                ExploreConfig.of(2, 2, 2, 2, Way.OTHERS_COME_LATER).kinds(Fault.SERVER_ENDS_A_SESSION, Fault.CLOSE));
         add(all, 4, "says run and clean of locks it does not hold", twoClean);
         SimOptions takesAFreeKey = SimOptions.real().mistake(Mistake.TAKES_A_FREE_KEY_FOR_ITS_OWN);
         add(all, 4, "takes a free key for one that it holds", twoClean, takesAFreeKey);
@@ -69,7 +73,12 @@ final class ExploreMutants {
                 7,
                 "is let in without the ledger",
                 ExploreConfig.of(2, 2, 1, 2, Way.LEDGER, Way.STRANGERS, Way.AFTER_A_CLEAN_RELEASE));
-        add(all, 7, "writes clean to whatever term is last", ExploreConfig.of(2, 2, 2, 3, Way.LEDGER));
+        add(
+                all,
+                7,
+                "writes clean to whatever term is last",
+                ExploreConfig.of(2, 2, 2, 3, Way.LEDGER)
+                        .kinds(Fault.LOCKS_DROPPED_IN_A_LIVING_SESSION, Fault.SERVER_ENDS_A_SESSION));
         add(all, 7, "takes no row for clean", mixed);
         add(all, 7, "says that a namespace is open at once", mixed);
         add(

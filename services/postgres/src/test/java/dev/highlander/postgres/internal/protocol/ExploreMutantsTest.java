@@ -2,12 +2,8 @@ package dev.highlander.postgres.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,32 +17,14 @@ class ExploreMutantsTest {
     /** The rules of Postgres in {@code proof/spec} that are explored. */
     private static final List<Integer> RULES = List.of(1, 2, 3, 4, 5, 6, 7, 8, 10);
 
-    static Collection<ExploreMutants.Mutant> oneOfEachRule() {
-        Map<Integer, ExploreMutants.Mutant> first = new TreeMap<>();
-        ExploreMutants.all().forEach(mutant -> first.putIfAbsent(mutant.rule(), mutant));
-        return first.values();
-    }
-
-    static List<ExploreMutants.Mutant> others() {
-        List<ExploreMutants.Mutant> others = new ArrayList<>(ExploreMutants.all());
-        others.removeAll(oneOfEachRule());
-        return others;
-    }
-
-    @ParameterizedTest
-    @MethodSource("oneOfEachRule")
-    void is_found(ExploreMutants.Mutant mutant) {
-        assertFound(mutant);
+    static List<ExploreMutants.Mutant> mutants() {
+        return ExploreMutants.all();
     }
 
     @ParameterizedTest
     @Tag("thorough")
-    @MethodSource("others")
-    void is_found_too(ExploreMutants.Mutant mutant) {
-        assertFound(mutant);
-    }
-
-    private static void assertFound(ExploreMutants.Mutant mutant) {
+    @MethodSource("mutants")
+    void is_found(ExploreMutants.Mutant mutant) {
         Exploration.Outcome outcome = Exploration.of(mutant.config());
         System.out.printf(
                 Locale.ROOT,
@@ -67,6 +45,6 @@ class ExploreMutantsTest {
 
     @Test
     void every_rule_has_its_mutant() {
-        assertThat(oneOfEachRule()).extracting(ExploreMutants.Mutant::rule).containsAll(RULES);
+        assertThat(mutants()).extracting(ExploreMutants.Mutant::rule).containsAll(RULES);
     }
 }

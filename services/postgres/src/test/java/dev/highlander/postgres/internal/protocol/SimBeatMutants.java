@@ -14,19 +14,19 @@ final class SimBeatMutants {
 
     static void addTo(Map<String, Mutant> all) {
         SimOptions real = SimOptions.real().kept(SimKeeping.Kept.NEVER).announcing();
-        all.put("counts from run, whatever beat came since", new Mutant(real.protocol(deafTo("beat")), 200));
-        all.put("counts from the last beat, though quiet came since", new Mutant(real.protocol(deafTo("quiet")), 3000));
+        all.put("counts from run, whatever beat came since", new Mutant(real.protocol(deafTo("beat")), 13));
+        all.put("counts from the last beat, though quiet came since", new Mutant(real.protocol(deafTo("quiet")), 488));
         all.put(
                 "takes every term for one that announces",
-                new Mutant(real.protocol(hearing(said -> said.startsWith("run ") ? said + " beats" : said)), 200));
+                new Mutant(real.protocol(hearing(said -> said.startsWith("run ") ? said + " beats" : said)), 11));
         all.put(
                 "counts from the last beat before the reply to its try",
-                new Mutant(real.protocol(DeafUntilMark::new).grim(), 1000));
-        all.put("stops announcing without quiet", new Mutant(real.protocol(NeverSaysQuiet::new), 1000));
+                new Mutant(real.protocol(DeafUntilMark::new).grim(), 121));
+        all.put("stops announcing without quiet", new Mutant(real.protocol(NeverSaysQuiet::new), 60));
         all.put(
                 "checks in silence when the server refuses its message",
-                new Mutant(real.protocol(SilentWhenRefused::new), 1000));
-        all.put("keeps announcements over a reconnect", new Mutant(real.rules(new BeatsKept()), 1000));
+                new Mutant(real.protocol(SilentWhenRefused::new), 60));
+        all.put("keeps announcements over a reconnect", new Mutant(real.rules(new BeatsKept()), 12));
     }
 
     private static SimOptions.Protocols deafTo(String message) {

@@ -20,24 +20,24 @@ final class SimLedgerMutants {
     static void addTo(Map<String, Mutant> all) {
         SimOptions kept = SimOptions.real().kept(Kept.ALWAYS);
         SimOptions switched = SimOptions.real().kept(Kept.SWITCHED);
-        all.put("reads the ledger before it has the lock", new Mutant(kept.protocol(ReadBeforeTheGrant::new), 10000));
-        all.put("goes by a row of another timeline", new Mutant(kept.rules(new AnyTimeline()), 10000));
-        all.put("takes the previous token from another timeline", new Mutant(kept.rules(new AnyPrevious()), 10000));
+        all.put("reads the ledger before it has the lock", new Mutant(kept.protocol(ReadBeforeTheGrant::new), 438));
+        all.put("goes by a row of another timeline", new Mutant(kept.rules(new AnyTimeline()), 2679));
+        all.put("takes the previous token from another timeline", new Mutant(kept.rules(new AnyPrevious()), 53));
         all.put(
                 "is let in without the ledger",
-                new Mutant(kept.mistake(Mistake.LETS_A_NODE_IN_THAT_KEEPS_NO_LEDGER), 1000));
+                new Mutant(kept.mistake(Mistake.LETS_A_NODE_IN_THAT_KEEPS_NO_LEDGER), 0));
         all.put(
                 "writes clean to whatever term is last",
-                new Mutant(kept.unguarded().mistake(Mistake.CLEAN_OF_WHATEVER_TERM_IS_LAST), 10000));
-        all.put("takes no row for clean", new Mutant(switched.rules(new NoRowIsClean()), 10000));
-        all.put("says that a namespace is open at once", new Mutant(switched.rules(new OpenAtOnce()), 10000));
-        all.put("settles for its own lease", new Mutant(kept.rules(new OwnLease()), 10000));
+                new Mutant(kept.unguarded().mistake(Mistake.CLEAN_OF_WHATEVER_TERM_IS_LAST), 53));
+        all.put("takes no row for clean", new Mutant(switched.rules(new NoRowIsClean()), 43));
+        all.put("says that a namespace is open at once", new Mutant(switched.rules(new OpenAtOnce()), 53));
+        all.put("settles for its own lease", new Mutant(kept.rules(new OwnLease()), 61));
         all.put(
                 "starts before its row is written",
-                new Mutant(kept.mistake(Mistake.STARTS_BEFORE_ITS_ROW_IS_WRITTEN), 10000));
+                new Mutant(kept.mistake(Mistake.STARTS_BEFORE_ITS_ROW_IS_WRITTEN), 39));
         all.put(
                 "makes its token without the ledger's epoch",
-                new Mutant(kept.mistake(Mistake.TOKEN_WITHOUT_ITS_EPOCH).aim(Kind.PROMOTE, Moment.STARTED), 1000));
+                new Mutant(kept.mistake(Mistake.TOKEN_WITHOUT_ITS_EPOCH).aim(Kind.PROMOTE, Moment.STARTED), 6));
     }
 
     private static final class AnyTimeline extends PostgresRules {

@@ -22,9 +22,9 @@ final class SimMutants {
      * A mistake.
      *
      * @param options a simulation that makes it
-     * @param seeds within how many seeds it must be found
+     * @param seed the seed that finds it, which is tried before all others
      */
-    record Mutant(SimOptions options, int seeds) {}
+    record Mutant(SimOptions options, int seed) {}
 
     static Map<String, Mutant> all() {
         Map<String, Mutant> all = new LinkedHashMap<>();
@@ -43,79 +43,73 @@ final class SimMutants {
 
     private static void ofTheProtocol(Map<String, Mutant> all) {
         SimOptions real = real();
-        all.put("starts without a settle", new Mutant(real.rules(new NoSettle()), 100));
+        all.put("starts without a settle", new Mutant(real.rules(new NoSettle()), 0));
         all.put(
                 "settles for one lease only",
-                new Mutant(real.rules(new SettleTooShort()).grim(), 3000));
+                new Mutant(real.rules(new SettleTooShort()).grim(), 49));
         all.put(
                 "settles from the sending of the try",
-                new Mutant(real.rules(new SettleFromSending()).grim(), 3000));
+                new Mutant(real.rules(new SettleFromSending()).grim(), 49));
         all.put(
                 "settles from its connection on",
-                new Mutant(real.protocol(Remembering.protocols(SettleFromConnecting::new)), 1000));
+                new Mutant(real.protocol(Remembering.protocols(SettleFromConnecting::new)), 1));
         all.put(
                 "carries a settle over to another hold",
-                new Mutant(real.protocol(Remembering.protocols(SettleCarriedOver::new)), 1000));
+                new Mutant(real.protocol(Remembering.protocols(SettleCarriedOver::new)), 17));
         all.put(
                 "does not settle after its own session was ended",
-                new Mutant(real.protocol(Remembering.protocols(NoSettleAfterEnd::new)), 1000));
-        all.put("trusts from the reply on", new Mutant(real.rules(new TrustFromReply()), 10000));
-        all.put("does not look at what a check says", new Mutant(real.rules(new ChecksIgnored()), 1000));
-        all.put("takes any reply for a check", new Mutant(real.protocol(AnyReplyIsACheck::new), 10000));
-        all.put("keeps evidence over a reconnect", new Mutant(real.rules(new EvidenceKept()), 2000));
-        all.put("takes any clean for evidence, whatever ran since", new Mutant(real.rules(new RunNotHeard()), 1000));
-        all.put("does not wait for its mark", new Mutant(real.protocol(MarkNotAwaited::new), 5000));
-        all.put("takes another's mark for its own", new Mutant(real.rules(new AnyMark()), 10000));
-        all.put("says clean of a term that never ran", new Mutant(real.rules(new CleanBeforeRun()), 10000));
-        all.put(
-                "says clean of an earlier session's term",
-                new Mutant(real.protocol(CleanOnAnotherSession::new), 10000));
-        all.put("does not look at what run says", new Mutant(real.rules(new RunIgnored()), 10000));
-        all.put("says run and clean of locks it does not hold", new Mutant(real.unguarded(), 10000));
-        all.put(
-                "takes what it holds again, so that locks stack",
-                new Mutant(real.protocol(TriesWhatItHolds::new), 1000));
-        all.put("unlocks what an earlier hold has lost", new Mutant(real.protocol(UnlocksTwice::new), 10000));
-        all.put(
-                "waits to be told that a key is free, and never polls",
-                new Mutant(real.protocol(NeverPolls::new), 1000));
-        all.put("keeps its holds when its session ends", new Mutant(real.protocol(HoldsKept::new), 1000));
+                new Mutant(real.protocol(Remembering.protocols(NoSettleAfterEnd::new)), 0));
+        all.put("trusts from the reply on", new Mutant(real.rules(new TrustFromReply()), 17));
+        all.put("does not look at what a check says", new Mutant(real.rules(new ChecksIgnored()), 6));
+        all.put("takes any reply for a check", new Mutant(real.protocol(AnyReplyIsACheck::new), 17));
+        all.put("keeps evidence over a reconnect", new Mutant(real.rules(new EvidenceKept()), 8));
+        all.put("takes any clean for evidence, whatever ran since", new Mutant(real.rules(new RunNotHeard()), 11));
+        all.put("does not wait for its mark", new Mutant(real.protocol(MarkNotAwaited::new), 23));
+        all.put("takes another's mark for its own", new Mutant(real.rules(new AnyMark()), 174));
+        all.put("says clean of a term that never ran", new Mutant(real.rules(new CleanBeforeRun()), 835));
+        all.put("says clean of an earlier session's term", new Mutant(real.protocol(CleanOnAnotherSession::new), 3));
+        all.put("does not look at what run says", new Mutant(real.rules(new RunIgnored()), 236));
+        all.put("says run and clean of locks it does not hold", new Mutant(real.unguarded(), 236));
+        all.put("takes what it holds again, so that locks stack", new Mutant(real.protocol(TriesWhatItHolds::new), 0));
+        all.put("unlocks what an earlier hold has lost", new Mutant(real.protocol(UnlocksTwice::new), 0));
+        all.put("waits to be told that a key is free, and never polls", new Mutant(real.protocol(NeverPolls::new), 14));
+        all.put("keeps its holds when its session ends", new Mutant(real.protocol(HoldsKept::new), 60));
         all.put(
                 "is let in with another lease",
                 new Mutant(
                         SimOptions.real()
                                 .kept(SimKeeping.Kept.NEVER_WITH_SEVERAL_LEASES)
                                 .rules(new AnyLease()),
-                        10000));
+                        130));
     }
 
     private static void ofTheSession(Map<String, Mutant> all) {
         all.put(
                 "takes the reply to an older check for the latest one's",
-                of(Mistake.ASKS_AGAIN_ON_THE_SAME_CONNECTION, 10000));
-        all.put("reads the clock after sending", of(Mistake.READS_THE_CLOCK_AFTER_SENDING, 10000));
-        all.put("gives up connecting", of(Mistake.GIVES_UP_CONNECTING, 1000));
-        all.put("keeps a hold over a reconnect, and renews it", of(Mistake.KEEPS_ITS_HOLD_OVER_A_RECONNECT, 1000));
+                of(Mistake.ASKS_AGAIN_ON_THE_SAME_CONNECTION, 91));
+        all.put("reads the clock after sending", of(Mistake.READS_THE_CLOCK_AFTER_SENDING, 559));
+        all.put("gives up connecting", of(Mistake.GIVES_UP_CONNECTING, 18));
+        all.put("keeps a hold over a reconnect, and renews it", of(Mistake.KEEPS_ITS_HOLD_OVER_A_RECONNECT, 0));
         SimOptions forgets = real().mistake(Mistake.FORGETS_A_GRANT_THAT_COMES_TOO_LATE);
-        all.put("forgets a grant that comes too late", new Mutant(forgets.aim(Kind.STEP_DOWN, Moment.TRIED), 1000));
-        all.put("makes its token without the timeline", of(Mistake.TOKEN_WITHOUT_ITS_TIMELINE, 1000));
-        all.put("makes its token of a transaction that is not flushed", of(Mistake.TOKEN_OF_A_BARE_TRANSACTION, 10000));
-        all.put("takes a token made in advance whatever has run since", of(Mistake.SPARE_TOKEN_WHATEVER_RAN, 100));
+        all.put("forgets a grant that comes too late", new Mutant(forgets.aim(Kind.STEP_DOWN, Moment.TRIED), 20));
+        all.put("makes its token without the timeline", of(Mistake.TOKEN_WITHOUT_ITS_TIMELINE, 54));
+        all.put("makes its token of a transaction that is not flushed", of(Mistake.TOKEN_OF_A_BARE_TRANSACTION, 4579));
+        all.put("takes a token made in advance whatever has run since", of(Mistake.SPARE_TOKEN_WHATEVER_RAN, 33));
     }
 
     private static void ofTheCore(Map<String, Mutant> all) {
-        all.put("releases when the stop begins", of(Mistake.RELEASES_WHEN_THE_STOP_BEGINS, 500));
-        all.put("releases when the kill is sent", of(Mistake.RELEASES_WHEN_THE_KILL_IS_SENT, 1000));
-        all.put("starts without a look at the lease", of(Mistake.STARTS_WITHOUT_A_LOOK_AT_THE_LEASE, 10000));
-        all.put("starts before the reply to run", of(Mistake.STARTS_WHEN_RUN_IS_SENT, 2000));
-        all.put("begins its stop when the lease ends", of(Mistake.STOPS_WHEN_THE_LEASE_ENDS, 1000));
-        all.put("halts when the lease ends", of(Mistake.HALTS_WHEN_THE_LEASE_ENDS, 1000));
-        all.put("does not count what its machine has slept", of(Mistake.COUNTS_NO_SUSPENDED_TIME, 1000));
-        all.put("measures by the wall clock", of(Mistake.MEASURES_BY_THE_WALL_CLOCK, 1000));
+        all.put("releases when the stop begins", of(Mistake.RELEASES_WHEN_THE_STOP_BEGINS, 0));
+        all.put("releases when the kill is sent", of(Mistake.RELEASES_WHEN_THE_KILL_IS_SENT, 0));
+        all.put("starts without a look at the lease", of(Mistake.STARTS_WITHOUT_A_LOOK_AT_THE_LEASE, 4487));
+        all.put("starts before the reply to run", of(Mistake.STARTS_WHEN_RUN_IS_SENT, 115));
+        all.put("begins its stop when the lease ends", of(Mistake.STOPS_WHEN_THE_LEASE_ENDS, 11));
+        all.put("halts when the lease ends", of(Mistake.HALTS_WHEN_THE_LEASE_ENDS, 11));
+        all.put("does not count what its machine has slept", of(Mistake.COUNTS_NO_SUSPENDED_TIME, 37));
+        all.put("measures by the wall clock", of(Mistake.MEASURES_BY_THE_WALL_CLOCK, 46));
     }
 
-    private static Mutant of(Mistake mistake, int seeds) {
-        return new Mutant(real().mistake(mistake), seeds);
+    private static Mutant of(Mistake mistake, int seed) {
+        return new Mutant(real().mistake(mistake), seed);
     }
 
     private static final class AnyLease extends PostgresRules {

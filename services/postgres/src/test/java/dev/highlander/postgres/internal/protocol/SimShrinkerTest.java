@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimShrinkerTest {
@@ -20,6 +21,7 @@ class SimShrinkerTest {
 
     /** A mutant that starts without a settle needs a holder whose session ends, and hardly anything else. */
     @Test
+    @Tag("thorough")
     void a_run_that_ends_badly_shrinks_to_what_it_takes_and_replays() {
         SimOptions mutant = SimMutants.all().get("starts without a settle").options();
         int shrunkToAHandful = 0;

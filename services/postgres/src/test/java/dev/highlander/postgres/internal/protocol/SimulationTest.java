@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.Highlander;
 import dev.highlander.WhenStuck;
+import dev.highlander.explore.Seeds;
+import dev.highlander.lock.Key;
 import dev.highlander.postgres.internal.protocol.SimKeeping.Kept;
 import dev.highlander.postgres.internal.protocol.SimOptions.Beyond;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,26 +27,15 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
 class SimulationTest {
-    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long SEEDS = Long.getLong("sim.seeds", 1_500);
+    private static final long SEEDS = Long.getLong("sim.seeds", Seeds.count(4_500, 15_000));
     private static final SimOptions OPTIONS = SimOptions.real().announcing();
 
     @Test
     void never_two_run_whatever_goes_wrong_and_one_runs_soon_after() {
-        neverTwo(FIRST, SEEDS);
-    }
-
-    @Test
-    @Tag("thorough")
-    void nor_with_more_seeds() {
-        neverTwo(FIRST + SEEDS, (LONG ? 9 : 2) * SEEDS);
-    }
-
-    private static void neverTwo(long first, long seeds) {
         assumeTrue(System.getProperty("sim.seed") == null, "one seed is shown instead");
         SimTotals totals = new SimTotals();
-        for (long seed = first; seed < first + seeds; seed++) {
+        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             Simulation.Outcome outcome = Simulation.run(seed, OPTIONS, totals.cells());
             if (outcome.violation() != null) {
                 fail(SimShrinker.shrink(seed, OPTIONS).account());
@@ -53,8 +46,8 @@ class SimulationTest {
         System.out.println("Bound: " + Simulation.BOUND.text());
         System.out.println(totals.cells().table());
 
-        assertThat(totals.starts()).as("children move about").isGreaterThan(2 * seeds);
-        assertThat(totals.restarts()).as("some are restarted under their term").isGreaterThan(seeds / 100);
+        assertThat(totals.starts()).as("children move about").isGreaterThan(2 * SEEDS);
+        assertThat(totals.restarts()).as("some are restarted under their term").isGreaterThan(SEEDS / 100);
         assertThat(totals.strays())
                 .as("some were frozen for longer than their lease")
                 .isPositive();
@@ -77,6 +70,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("thorough")
     void one_seed_decides_everything() {
         for (long seed = 0; seed < 20; seed++) {
             Simulation.Outcome one = Simulation.trace(seed, OPTIONS);
@@ -112,6 +106,7 @@ class SimulationTest {
 
     /** What the settle allows for is 10 %. */
     @Test
+    @Tag("thorough")
     void clocks_that_differ_beyond_the_assumption_are_found_out() {
         assertThat(firstViolation(SimOptions.real().drift(0.4), 3000))
                 .containsAnyOf("outlives its lease", "two run", "a term was announced");
@@ -119,6 +114,7 @@ class SimulationTest {
 
     /** Every child is assumed to be down in time, or its process. */
     @Test
+    @Tag("thorough")
     void children_that_outlive_their_lease_are_found_out() {
         assertThat(firstViolation(SimOptions.real().whenStuck(WhenStuck.REPORT), 1000))
                 .contains("outlives its lease");
@@ -126,6 +122,7 @@ class SimulationTest {
 
     /** The one before is assumed to confirm nothing once a standby was promoted. */
     @Test
+    @Tag("thorough")
     void two_primaries_are_found_out() {
         assertThat(firstViolation(SimOptions.real().beyond(Beyond.TWO_PRIMARIES), 3000))
                 .isNotNull();
@@ -133,6 +130,7 @@ class SimulationTest {
 
     /** What the server says is committed is assumed to survive its crash. */
     @Test
+    @Tag("thorough")
     void commits_that_are_lost_are_found_out() {
         assertThat(firstViolation(SimOptions.real().beyond(Beyond.LOST_COMMITS), 3000))
                 .contains("the token went");
@@ -140,6 +138,7 @@ class SimulationTest {
 
     /** A pause is assumed to show on one of the machine's clocks. */
     @Test
+    @Tag("thorough")
     void suspends_that_no_clock_shows_are_found_out() {
         assertThat(firstViolation(SimOptions.real().beyond(Beyond.UNSEEN_SUSPENDS), 3000))
                 .isNotNull();
@@ -154,5 +153,16 @@ class SimulationTest {
             }
         }
         return null;
+    }
+
+    /** Simulated processes that died left their singletons on this JVM's list of what is open, and a long soak ran out of heap. */
+    @Test
+    void no_singleton_of_a_simulated_process_is_open_afterwards() {
+        for (long seed = 1; seed <= 20; seed++) {
+            Simulation.run(seed, SimOptions.real(), new SimCells());
+        }
+
+        assertThat(LongStream.range(0, 10).mapToObj(Key::number).flatMap(key -> Highlander.find(key).stream()))
+                .isEmpty();
     }
 }

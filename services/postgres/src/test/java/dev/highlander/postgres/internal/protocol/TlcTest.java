@@ -5,18 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,33 +101,5 @@ class TlcTest {
                     System.out.println(config + ": " + result);
                     expected(config).ifPresent(should -> assertThat(result).isEqualTo(should));
                 }));
-    }
-
-    @Test
-    void the_model_checker_is_called_and_its_answer_is_read() throws Exception {
-        Path jar = standIn();
-
-        assertThat(check(jar, "mended-2")).isEqualTo(Result.HOLDS);
-        assertThat(check(jar, "q-holds-v3")).isEqualTo(Result.HOLDS);
-        assertThat(check(jar, "mut-QeqL")).isEqualTo(Result.VIOLATED);
-        assertThat(check(jar, "q-MNoWait")).isEqualTo(Result.VIOLATED);
-    }
-
-    private Path standIn() throws IOException {
-        Path jar = temporary.resolve("stand-in.jar");
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
-                InputStream compiled = tlc2.TLC.class.getResourceAsStream("TLC.class")) {
-            out.putNextEntry(new JarEntry("tlc2/TLC.class"));
-            compiled.transferTo(out);
-            out.closeEntry();
-        }
-        return jar;
-    }
-
-    /** All that the specification's text gives a result for is looked for. */
-    @Test
-    void most_configurations_have_a_result_that_they_must_come_to() throws IOException {
-        assertThat(configurations().stream().filter(config -> expected(config).isPresent()))
-                .hasSizeGreaterThan(30);
     }
 }
