@@ -168,14 +168,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>thorough</id>
-      <properties>
-        <!-- Most long tests wait for leases, and all later modules wait for this one. -->
-        <forkCount>3</forkCount>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -15,9 +15,7 @@
   <description>Session advisory locks of Postgres as a lock service.</description>
 
   <properties>
-    <forkCount>3</forkCount>
-    <!-- This order begins with the program of the README, which waits for 12 s. -->
-    <surefire.runOrder>reversealphabetical</surefire.runOrder>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -136,14 +134,54 @@
   </build>
 
   <profiles>
-    <!-- Tests with the pool and driver versions that applications use. They mostly wait, so they run first, while other modules
-         keep the processors busy. -->
+    <!-- The log-in with the pool and the driver of Spring Boot 3.5. -->
     <profile>
       <id>thorough</id>
-      <properties>
-        <!-- Most long tests wait for leases, and all later modules wait for this one. -->
-        <forkCount>4</forkCount>
-      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>pools-boot-3</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>PoolLogInTest</test>
+                  <!-- Else surefire takes this for a run that it has made. -->
+                  <systemPropertyVariables>
+                    <pools>boot-3</pools>
+                  </systemPropertyVariables>
+                  <groups combine.self="override"/>
+                  <excludedGroups combine.self="override"/>
+                  <classpathDependencyExcludes>
+                    <classpathDependencyExclude>com.zaxxer:HikariCP</classpathDependencyExclude>
+                    <classpathDependencyExclude>org.postgresql:postgresql</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>com.zaxxer</groupId>
+                      <artifactId>HikariCP</artifactId>
+                      <version>6.3.3</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>org.postgresql</groupId>
+                      <artifactId>postgresql</artifactId>
+                      <version>${spring-boot3.pgjdbc.version}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The log-in and the contract with all pool and driver versions that applications use. -->
+    <profile>
+      <id>drills</id>
       <build>
         <plugins>
           <plugin>
@@ -152,7 +190,6 @@
             <executions>
               <execution>
                 <id>pools-hikari-5</id>
-                <phase>process-test-classes</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
@@ -184,7 +221,6 @@
               </execution>
               <execution>
                 <id>pools-boot-3</id>
-                <phase>process-test-classes</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
@@ -216,7 +252,6 @@
               </execution>
               <execution>
                 <id>pools-boot-4</id>
-                <phase>process-test-classes</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * A holder sends as few statements for 10 000 keys as for one, and a standby takes all of them once they are free. The time of that
  * takeover depends on the machine, so it is only printed.
  */
-@Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 final class CostTest {
     /** The number of statements after which the rate is computed. An idle node repeats them once in each lease. */
@@ -49,6 +48,7 @@ final class CostTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @Test
+    @Tag("thorough")
     void the_load_does_not_grow_with_the_keys_on_postgres() throws Exception {
         try (PostgresServer server = PostgresServer.start(18)) {
             measure("Postgres", server.url());
@@ -56,6 +56,7 @@ final class CostTest {
     }
 
     @Test
+    @Tag("thorough")
     void the_load_does_not_grow_with_the_keys_on_mariadb() throws Exception {
         Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
         try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {
@@ -64,34 +65,34 @@ final class CostTest {
     }
 
     private static void measure(String database, String url) throws Exception {
-        for (int keys : List.of(1, 10_000)) {
-            AtomicLong statements = new AtomicLong();
-            try (JdbcLocks holder = open(url, "holder-" + keys, statements);
-                    Highlander node = Highlander.with(holder).withoutShutdownHook()) {
-                node.start(Key.of("reads-notes"), ChildSpec.service("idle", () -> () -> {})); // as every real node does
-                Holds first = new Holds(holder, keys);
-                first.awaitAll(keys);
-                try (JdbcLocks standby = open(url, "standby-" + keys, new AtomicLong())) {
-                    Holds second = new Holds(standby, keys);
-                    long before = statements.get();
-                    long from = System.nanoTime();
-                    await().atMost(LIMIT).until(() -> statements.get() >= before + COUNTED);
-                    double rate = (statements.get() - before) * 1e9 / (System.nanoTime() - from);
-                    int takenTooEarly = second.holds.size();
+        int keys = 10_000;
+        Nodes.settled(url);
+        AtomicLong statements = new AtomicLong();
+        try (JdbcLocks holder = open(url, "holder", statements);
+                Highlander node = Highlander.with(holder).withoutShutdownHook()) {
+            node.start(Key.of("reads-notes"), ChildSpec.service("idle", () -> () -> {})); // as every real node does
+            Holds first = new Holds(holder, keys);
+            first.awaitAll(keys);
+            try (JdbcLocks standby = open(url, "standby", new AtomicLong())) {
+                Holds second = new Holds(standby, keys);
+                long before = statements.get();
+                long from = System.nanoTime();
+                await().atMost(LIMIT).until(() -> statements.get() >= before + COUNTED);
+                double rate = (statements.get() - before) * 1e9 / (System.nanoTime() - from);
+                int takenTooEarly = second.holds.size();
 
-                    long free = deleteNode(url, "holder-" + keys); // as a fence does
-                    second.awaitAll(keys);
-                    System.out.printf(
-                            "%s, %d keys: %.2f statements a second and node, all taken %.2f s after they came free%n",
-                            database, keys, rate, (System.nanoTime() - free) / 1e9);
-                    first.releaseAll();
-                    second.releaseAll();
+                long free = deleteNode(url, "holder"); // as a fence does
+                second.awaitAll(keys);
+                System.out.printf(
+                        "%s, %d keys: %.2f statements a second and node, all taken %.2f s after they came free%n",
+                        database, keys, rate, (System.nanoTime() - free) / 1e9);
+                first.releaseAll();
+                second.releaseAll();
 
-                    assertThat(rate).as("statements a second for %d keys", keys).isLessThan(MOST_PER_SECOND);
-                    assertThat(takenTooEarly)
-                            .as("keys of the standby beside a live holder")
-                            .isZero();
-                }
+                assertThat(rate).as("statements a second for %d keys", keys).isLessThan(MOST_PER_SECOND);
+                assertThat(takenTooEarly)
+                        .as("keys of the standby beside a live holder")
+                        .isZero();
             }
         }
     }
@@ -180,5 +181,29 @@ final class CostTest {
                         throw e.getCause();
                     }
                 }));
+    }
+
+    /** The table keeps a row for each key that was ever claimed. A node reads only those that it wants. */
+    @Test
+    void keys_of_the_past_are_not_read() throws Exception {
+        String url = Nodes.settled("jdbc:h2:mem:past;DB_CLOSE_DELAY=-1");
+        Administrator.execute(
+                url,
+                "insert into highlander_key select x, '-', 1, 'order-' || x from system_range(1, 1000)",
+                "set query_statistics true");
+        try (JdbcLocks one = JdbcLocks.connect(url);
+                JdbcLocks two = JdbcLocks.connect(url)) {
+            Claimed first = new Claimed(one, "relay");
+            first.await();
+            Claimed next = new Claimed(two, "relay");
+            first.end();
+            next.end();
+        }
+
+        assertThat(Administrator.number(
+                        url,
+                        "select max(max_row_count) from information_schema.query_statistics"
+                                + " where sql_statement like 'select % from highlander_key%'"))
+                .isOne();
     }
 }

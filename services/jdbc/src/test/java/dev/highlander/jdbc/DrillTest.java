@@ -28,6 +28,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 @Timeout(7200)
 final class DrillTest {
-    private static final int OF_EACH =
-            System.getProperty("highlander.drills", "short").equals("long") ? 40 : 1;
+    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
+    private static final int OF_EACH = LONG ? 40 : 1;
 
     /** Has the output of the nodes, so it stays after a failure. */
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -46,7 +48,9 @@ final class DrillTest {
 
     @ParameterizedTest
     @EnumSource
+    @Execution(ExecutionMode.CONCURRENT)
     void on_servers_that_speak_as_mysql(Make make) throws Exception {
+        Assumptions.assumeTrue(LONG || make == Make.MARIADB, "MySQL runs with -Pdrills");
         Assumptions.assumeTrue(make.isInstalled(), make.missing());
         try (MySqlServer server = MySqlServer.start(make)) {
             run(make.name(), server);
@@ -54,6 +58,7 @@ final class DrillTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void on_postgres() throws Exception {
         try (PostgresServer server = PostgresServer.start(18)) {
             run("Postgres", server);

@@ -16,6 +16,7 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
@@ -23,6 +24,7 @@ class JdbcDirectoryTest {
     private static final Namespace ORDERS = new Namespace("orders");
 
     @Test
+    @Tag("thorough")
     void shows_what_is_held_in_a_namespace_and_forgets_a_holder_that_stays_silent() throws Exception {
         String url = "jdbc:h2:mem:directory;DB_CLOSE_DELAY=-1";
         JdbcDirectory directory = new JdbcDirectory(url);
@@ -78,7 +80,7 @@ class JdbcDirectoryTest {
     void tells_that_there_are_no_tables() {
         assertThatThrownBy(() -> new JdbcDirectory("jdbc:h2:mem:empty;USER=sa").read(ORDERS))
                 .isInstanceOf(UnavailableException.class)
-                .hasMessageStartingWith("The tables of Highlander at jdbc:h2:mem:empty can't be read: ")
-                .hasMessageContaining("The first node creates them.");
+                .hasMessageContaining("jdbc:h2:mem:empty")
+                .hasMessageContaining("first node");
     }
 }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Nodes with {@code listen=auto}. Their lease is longer than a test waits, so no takeover can come from a settle. */
 @EnabledOnOs(OS.LINUX)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class ListeningNodesTest {
     private static final Lease LEASE = Lease.of(Duration.ofMinutes(10));
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -61,7 +62,6 @@ final class ListeningNodesTest {
     }
 
     @Test
-    @Tag("thorough")
     void so_it_is_on_mariadb() throws Exception {
         Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
         try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {

@@ -2,7 +2,6 @@ package dev.highlander.jdbc;
 
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
-import java.sql.SQLException;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
@@ -10,7 +9,7 @@ import org.junit.jupiter.api.Assumptions;
 abstract class MySqlContract extends JdbcContract {
     abstract MySqlServer server();
 
-    static MySqlServer start(Make make) throws SQLException {
+    static MySqlServer start(Make make) throws Exception {
         Assumptions.assumeTrue(make.isInstalled(), make.missing());
         MySqlServer server = MySqlServer.start(make);
         administer(server.url(), make.name(), "create user " + USER + " identified by '" + USER + "'");
@@ -18,6 +17,7 @@ abstract class MySqlContract extends JdbcContract {
             Administrator.execute(
                     server.url(), "grant select on performance_schema.replication_connection_status to " + USER);
         }
+        Nodes.settled(server.url());
         return server;
     }
 

@@ -2,7 +2,6 @@ package dev.highlander.jdbc;
 
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
-import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +11,7 @@ final class MySqlContractTest extends MySqlContract {
     private static MySqlServer server;
 
     @BeforeAll
-    static void start() throws SQLException {
+    static void start() throws Exception {
         server = start(Make.MYSQL);
     }
 

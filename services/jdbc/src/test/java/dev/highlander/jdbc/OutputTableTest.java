@@ -82,8 +82,7 @@ final class OutputTableTest {
     @Tag("thorough")
     void the_remedies_work_on_mariadb() throws Exception {
         try (MySqlServer server = MySqlContract.start(Make.MARIADB)) {
-            followRemedies(
-                    Nodes.settled(server.url()), server.url().replace("user=root", "user=ordinary&password=ordinary"));
+            followRemedies(server.url(), server.url().replace("user=root", "user=ordinary&password=ordinary"));
         }
     }
 

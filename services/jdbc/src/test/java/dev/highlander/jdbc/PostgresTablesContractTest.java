@@ -2,7 +2,6 @@ package dev.highlander.jdbc;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
-import java.sql.SQLException;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,9 +13,10 @@ final class PostgresTablesContractTest extends JdbcContract {
     private static PostgresServer server;
 
     @BeforeAll
-    static void start() throws SQLException {
-        server = PostgresServer.start(18);
+    static void start() throws Exception {
+        server = PostgresServer.builder().setting("max_connections", "200").start();
         administer(server.url(), "postgresql", "create user " + USER + " password '" + USER + "'");
+        Nodes.settled(server.url());
     }
 
     @AfterAll

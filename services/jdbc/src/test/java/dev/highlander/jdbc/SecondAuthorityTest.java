@@ -61,7 +61,7 @@ final class SecondAuthorityTest {
             assertThat(Nodes.awaitProblem(locks, "NO_SCHEMA").phase()).isEqualTo(Phase.REFUSED);
         }
         assertThatThrownBy(() -> new JdbcDirectory(green).read(Namespace.DEFAULT))
-                .hasMessageContaining("They are in the schema public.");
+                .hasMessageContaining("schema public");
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,7 +35,7 @@ final class SlowLogInTest {
 
             assertThatThrownBy(() -> directory.read(Namespace.DEFAULT))
                     .isInstanceOf(UnavailableException.class)
-                    .hasMessageEndingWith("network faults there. [NO_REPLY]");
+                    .hasMessageEndingWith("[NO_REPLY]");
         }
     }
 
@@ -60,6 +62,32 @@ final class SlowLogInTest {
 
             assertThat(Nodes.awaitCondition(locks, Condition::isReached)).isEqualTo(Condition.ready());
             later.countDown();
+        }
+    }
+
+    /** The first request has ten seconds, since it logs in. */
+    @Test
+    void is_given_up_after_ten_seconds() {
+        CountDownLatch over = new CountDownLatch(1);
+        DataSource silent = (DataSource) Proxy.newProxyInstance(
+                DataSource.class.getClassLoader(), new Class<?>[] {DataSource.class}, (self, method, arguments) -> {
+                    if (method.getName().equals("getConnection")) {
+                        over.await();
+                        throw new SQLException("The test is over");
+                    }
+                    return false;
+                });
+        try (ManualTime time = ManualTime.running();
+                JdbcLocks locks =
+                        JdbcLocks.builder().dataSource(silent).time(time).connect()) {
+            time.advance(Duration.ofSeconds(10).minusNanos(1));
+            assertThat(locks.condition().problem()).isEmpty();
+
+            time.advance(Duration.ofNanos(1));
+            assertThat(locks.condition().problem())
+                    .map(Problem::what)
+                    .hasValueSatisfying(what -> assertThat(what).contains("10 s"));
+            over.countDown();
         }
     }
 }

@@ -27,7 +27,13 @@ final class TransactionPoolerContractTest extends JdbcContract {
                 server,
                 "transaction",
                 directory,
-                Map.of("ignore_startup_parameters", "extra_float_digits", "default_pool_size", "5"));
+                Map.of(
+                        "ignore_startup_parameters",
+                        "extra_float_digits",
+                        "default_pool_size",
+                        "10",
+                        "max_client_conn",
+                        "200"));
     }
 
     @AfterAll

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Somebody keeps a lock: a node of 0.2.0 that was cut off before its commit, or a person with an open transaction. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class UnfinishedTransactionTest {
     @Test
     void a_locked_row_blocks_its_own_key_alone_on_postgres() throws Exception {
@@ -27,14 +28,12 @@ final class UnfinishedTransactionTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_locked_row_blocks_its_own_key_alone_on_h2() throws Exception {
         blocksItsOwnKeyAlone("jdbc:h2:mem:unfinished;DB_CLOSE_DELAY=-1");
     }
 
     @ParameterizedTest
     @EnumSource
-    @Tag("thorough")
     void a_locked_row_blocks_its_own_key_alone(Make make) throws Exception {
         Assumptions.assumeTrue(make.isInstalled(), make.missing());
         try (MySqlServer server = MySqlServer.start(make)) {

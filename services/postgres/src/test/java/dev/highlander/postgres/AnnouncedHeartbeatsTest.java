@@ -22,9 +22,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** On a real server, a standby counts its settle from the holder's last heartbeat, if that was announced. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class AnnouncedHeartbeatsTest {
     private static final Key KEY = Key.of("relay");
-    private static final Lease LEASE = Nodes.STEADY_LEASE;
+    private static final Lease LEASE = Nodes.LEASE;
 
     private final Nodes nodes = new Nodes();
     private final List<Claims> claims = new ArrayList<>();
@@ -55,7 +56,7 @@ final class AnnouncedHeartbeatsTest {
             PostgresLocks holder =
                     nodes.open(ofHolder.apply(nodes.builder("a").lease(LEASE).url(url)));
             Hold first = start(holder);
-            PostgresLocks standby = nodes.openSteady("b");
+            PostgresLocks standby = nodes.open("b");
             Claims next = claim(standby);
             Nodes.awaitReady(standby);
             CountDownLatch checks = new CountDownLatch(3);
@@ -77,20 +78,18 @@ final class AnnouncedHeartbeatsTest {
     }
 
     @Test
-    @Tag("thorough")
     void it_settles_in_full_after_a_holder_with_quiet_heartbeats() throws Exception {
         assertThat(gapAfterCut(PostgresLocks.Builder::quietHeartbeats)).isGreaterThan(Duration.ofNanos(LEASE.settle()));
     }
 
     @Test
-    @Tag("thorough")
     void a_holder_is_quiet_while_its_namespace_is_large() throws Exception {
         try (Notifications heard = new Notifications(nodes)) {
-            Hold hold = start(nodes.openSteady("a"));
+            Hold hold = start(nodes.open("a"));
             heard.skipTo("beat");
 
             for (int i = 0; i < PostgresProtocol.MOST_ANNOUNCING_NODES; i++) {
-                nodes.openSteady("standby-" + i);
+                nodes.open("standby-" + i);
             }
             heard.skipTo("quiet");
 

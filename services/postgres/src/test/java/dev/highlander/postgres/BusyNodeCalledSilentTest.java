@@ -119,7 +119,7 @@ final class BusyNodeCalledSilentTest {
 
     @Test
     void a_node_answers_two_questions_that_arrive_together() throws Exception {
-        Nodes.awaitReady(nodes.openSteady("a"));
+        Nodes.awaitReady(nodes.open("a"));
 
         say("who 1", "who 2");
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code connections(pool::getConnection)}: what the pool gets back is closed, and it gets everything back. */
+@Tag("thorough")
 final class ConnectionsOfAPoolTest {
     private static final Key KEY = Key.of("relay");
 
@@ -41,7 +42,7 @@ final class ConnectionsOfAPoolTest {
                         .connections(pool::getConnection)
                         .namespace(nodes.namespace)
                         .node(Node.named("of-a-pool"))
-                        .lease(Nodes.LEASE)),
+                        .lease(Nodes.SHORT_LEASE)),
                 KEY);
         nodes.awaitStart();
     }
@@ -65,7 +66,6 @@ final class ConnectionsOfAPoolTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_session_that_was_ended_leaves_its_place_in_the_pool() throws Exception {
         start();
         for (int i = 0; i < 3; i++) {

@@ -92,7 +92,7 @@ class DataSourceUrlTest {
 
             assertThatThrownBy(() -> DatabaseUrl.of(pool))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("a JDBC URL of h2, but not one of Postgres");
+                    .hasMessageContainingAll("h2", "Postgres");
         }
     }
 

@@ -49,7 +49,7 @@ final class DataSourcesTest {
 
     @Test
     void the_drivers_own_data_source_serves() throws Exception {
-        nodes.start(nodes.open(builder(simple())), KEY);
+        nodes.startFirst(nodes.open(builder(simple())), KEY);
 
         assertThat(nodes.awaitStart().term().isHeld()).isTrue();
     }
@@ -61,7 +61,7 @@ final class DataSourcesTest {
             pool.setUsername(simple().getUser());
             pool.setPassword(simple().getPassword());
             try (Connection all = pool.getConnection()) {
-                nodes.start(nodes.open(builder(pool)), KEY);
+                nodes.startFirst(nodes.open(builder(pool)), KEY);
                 nodes.awaitStart();
                 assertThat(all.isValid(10)).isTrue();
             }
@@ -74,7 +74,7 @@ final class DataSourcesTest {
     void a_pool_around_another_data_source_serves() throws Exception {
         try (HikariDataSource pool = filled(new HikariDataSource())) {
             pool.setDataSource(simple());
-            nodes.start(nodes.open(builder(pool)), KEY);
+            nodes.startFirst(nodes.open(builder(pool)), KEY);
 
             assertThat(nodes.awaitStart().term().isHeld()).isTrue();
         }
@@ -95,7 +95,7 @@ final class DataSourcesTest {
         })) {
             pool.setJdbcUrl(nodes.server.url().replaceFirst("\\?.*", ""));
             pool.setUsername(simple().getUser());
-            nodes.start(nodes.open(builder(pool).node(dev.highlander.lock.Node.named("d2-again"))), KEY);
+            nodes.startFirst(nodes.open(builder(pool).node(dev.highlander.lock.Node.named("d2-again"))), KEY);
             nodes.awaitStart();
             int before = reads.get();
 
@@ -152,7 +152,7 @@ final class DataSourcesTest {
                     case "unwrap" -> inner;
                     default -> throw new AssertionError(method + " was called");
                 });
-        nodes.start(nodes.open(builder(wrapper)), KEY);
+        nodes.startFirst(nodes.open(builder(wrapper)), KEY);
 
         assertThat(nodes.awaitStart().term().isHeld()).isTrue();
     }

@@ -15,12 +15,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The table {@code highlander_ticks}, which new nodes share with nodes of 0.2.0. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class FormerTicksTest {
     private static final Key KEY = Key.of("report");
     private static final String DAILY = "Reports.daily 0 30 2 * * *";

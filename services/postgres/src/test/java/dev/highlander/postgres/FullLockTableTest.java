@@ -82,8 +82,8 @@ final class FullLockTableTest {
     @Test
     void a_node_that_stands_by_for_other_keys_keeps_the_one_that_it_runs() throws Exception {
         statement.execute("select pg_advisory_lock(i) from generate_series(1, 20) i");
-        PostgresLocks locks = nodes.openSteady("a");
-        nodes.start(locks, Key.of("relay"));
+        PostgresLocks locks = nodes.open("a");
+        nodes.startFirst(locks, Key.of("relay"));
         Running relay = nodes.awaitStart();
         for (int i = 1; i <= 20; i++) {
             locks.claim(Key.number(i), new Nobody());
@@ -111,10 +111,10 @@ final class FullLockTableTest {
 
     @Test
     void a_node_that_gives_a_key_back_keeps_the_others() throws Exception {
-        PostgresLocks locks = nodes.openSteady("a");
-        Singleton another = nodes.start(locks, Key.of("another"));
+        PostgresLocks locks = nodes.open("a");
+        Singleton another = nodes.startFirst(locks, Key.of("another"));
         nodes.awaitStart();
-        nodes.start(locks, Key.of("relay"));
+        nodes.startFirst(locks, Key.of("relay"));
         Running relay = nodes.awaitStart();
         fill();
 
@@ -128,8 +128,8 @@ final class FullLockTableTest {
 
     @Test
     void a_node_that_finds_one_place_keeps_what_it_has_and_starts_the_next_key_when_there_is_room() throws Exception {
-        PostgresLocks locks = nodes.openSteady("a");
-        nodes.start(locks, Key.of("relay"));
+        PostgresLocks locks = nodes.open("a");
+        nodes.startFirst(locks, Key.of("relay"));
         Running relay = nodes.awaitStart();
         fill();
         statement.execute("select pg_advisory_unlock_shared(1001)");
@@ -147,8 +147,8 @@ final class FullLockTableTest {
 
     @Test
     void a_node_that_is_asked_who_runs_a_key_keeps_it() throws Exception {
-        PostgresLocks locks = nodes.openSteady("a");
-        nodes.start(locks, Key.of("relay"));
+        PostgresLocks locks = nodes.open("a");
+        nodes.startFirst(locks, Key.of("relay"));
         Running relay = nodes.awaitStart();
         fill();
 

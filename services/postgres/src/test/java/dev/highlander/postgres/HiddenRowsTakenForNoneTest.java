@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A role that could not read a table beside the ledger took it for empty. So a paused key ran, and the status hid the pause. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class HiddenRowsTakenForNoneTest {
     private static final String ID = UUID.randomUUID().toString();
     private static final Key KEY = Key.of("mailer");
@@ -190,7 +191,6 @@ final class HiddenRowsTakenForNoneTest {
         assertThat(locks.condition()).isEqualTo(Condition.ready());
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @EnumSource(names = {"NO_SELECT", "ROW_SECURITY"})
     void a_node_takes_no_key_until_it_has_read_the_notes(Hiding how) throws Exception {
@@ -236,7 +236,6 @@ final class HiddenRowsTakenForNoneTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_locked_table_is_named_with_its_blocker_and_costs_no_key() throws Exception {
         PostgresLocks holder = database.nodes.open(database.builder("holder"));
         Notes notes = holder.notes().orElseThrow();

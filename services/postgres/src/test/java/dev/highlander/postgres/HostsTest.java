@@ -1,6 +1,7 @@
 package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
@@ -14,7 +15,6 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A primary and a standby that streams from it: several hosts in a URL, and heartbeats that wait for the standby. */
+@Tag("thorough")
 final class HostsTest {
     private static final Key KEY = Key.of("relay");
 
@@ -72,7 +73,6 @@ final class HostsTest {
 
     /** The kernel answers for it, and then nobody does. */
     @Test
-    @Tag("thorough")
     void a_host_that_does_not_answer_leaves_time_for_the_next_one() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             awaitReady(url(silent.getLocalPort(), primary.port()));
@@ -80,9 +80,9 @@ final class HostsTest {
     }
 
     @Test
-    @Tag("thorough")
     void after_a_promotion_the_child_starts_again_by_way_of_the_same_url_and_tokens_rise() throws Exception {
-        nodes.start(nodes.open(nodes.builder("a").url(url(primary.port(), standby.port()))), KEY);
+        nodes.start(
+                nodes.open(nodes.builder("a").lease(Nodes.SHORT_LEASE).url(url(primary.port(), standby.port()))), KEY);
         Running first = nodes.awaitStart();
         standby.awaitReplayOf(primary);
         primary.stop(Shutdown.IMMEDIATE);
@@ -100,11 +100,11 @@ final class HostsTest {
     }
 
     @Test
-    @Tag("thorough")
     void with_synchronous_heartbeats_a_primary_that_its_standby_left_keeps_no_holder() throws Exception {
         primary.setting("synchronous_standby_names", "standby");
         try {
-            PostgresLocks locks = nodes.open(nodes.builder("a").synchronousHeartbeats());
+            PostgresLocks locks =
+                    nodes.open(nodes.builder("a").lease(Nodes.SHORT_LEASE).synchronousHeartbeats());
             nodes.start(locks, KEY);
             Running first = nodes.awaitStart();
 
@@ -122,12 +122,11 @@ final class HostsTest {
 
     /** Another one may have been promoted: what starts here would run twice, and its token might be given again. */
     @Test
-    @Tag("thorough")
     void a_primary_that_its_synchronous_standby_left_starts_nothing() throws Exception {
         primary.setting("synchronous_standby_names", "standby");
         try {
             standby.stop(Shutdown.FAST);
-            PostgresLocks locks = nodes.open("a");
+            PostgresLocks locks = nodes.openShort("a");
             nodes.start(locks, KEY);
 
             assertThat(Nodes.awaitProblem(locks).code()).isEqualTo("UNREACHABLE");
@@ -141,10 +140,9 @@ final class HostsTest {
     }
 
     @Test
-    @Tag("thorough")
     void synchronous_heartbeats_are_refused_where_the_server_waits_for_no_standby() throws Exception {
-        Condition.Problem problem =
-                Nodes.awaitRefusal(nodes.open(nodes.builder("a").synchronousHeartbeats()));
+        Condition.Problem problem = Nodes.awaitRefusal(
+                nodes.open(nodes.builder("a").lease(Nodes.SHORT_LEASE).synchronousHeartbeats()));
 
         assertThat(problem.code()).isEqualTo("NOT_SYNCHRONOUS");
         assertThat(problem.remedy()).contains("synchronous_standby_names");
@@ -152,7 +150,6 @@ final class HostsTest {
 
     /** What was committed then is on no standby, yet the server calls it a success. */
     @Test
-    @Tag("thorough")
     void trap_a_wait_for_a_standby_that_is_cancelled_is_no_success() throws Exception {
         primary.setting("synchronous_standby_names", "standby");
         PostgresLocks locks = nodes.open(nodes.builder("cancelled")
@@ -169,11 +166,10 @@ final class HostsTest {
                 Statement statement = admin.createStatement()) {
             String cancel = "select count(*) filter (where pg_cancel_backend(pid)) from pg_stat_activity"
                     + " where application_name = 'cancelled' and wait_event = 'SyncRep'";
-            for (long end = System.nanoTime() + Nodes.PATIENCE.toNanos(); named.getCount() > 0; ) {
+            await().atMost(Nodes.PATIENCE).until(() -> {
                 statement.execute(cancel);
-                assertThat(System.nanoTime()).isLessThan(end);
-            }
-            assertThat(named.await(1, TimeUnit.SECONDS)).isTrue();
+                return named.getCount() == 0;
+            });
         } finally {
             primary.setting("synchronous_standby_names", "");
         }

@@ -109,7 +109,7 @@ final class IdleJobsCostTest {
                             Thread.currentThread().getName().startsWith("highlander-jobs") ? forJobs : forKeys))
                     .namespace(database.nodes.namespace)
                     .node(Node.named(name))
-                    .lease(Nodes.STEADY_LEASE)
+                    .lease(Nodes.LEASE)
                     .ledger());
             highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
             Nodes.awaitReady(locks);

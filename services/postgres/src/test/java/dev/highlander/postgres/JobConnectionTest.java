@@ -22,6 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The second connection of a node, which serves the records of jobs. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class JobConnectionTest {
     private static final String ID = UUID.randomUUID().toString();
     private static final String OURS =
@@ -95,7 +96,7 @@ final class JobConnectionTest {
                 JobRecords records = ready(PostgresLocks.builder()
                         .dataSource(pool)
                         .namespace(database.nodes.namespace)
-                        .lease(Nodes.STEADY_LEASE)
+                        .lease(Nodes.LEASE)
                         .ledger());
 
                 assertThat(records.replace(ID, "", "one")).isTrue();
@@ -122,7 +123,6 @@ final class JobConnectionTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_write_whose_reply_is_lost_is_not_reported_as_refused() throws Exception {
         try (SilentProxy proxy = new SilentProxy(database.nodes.server.port())) {
             JobRecords records = ready(behind(proxy));
@@ -136,7 +136,6 @@ final class JobConnectionTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_silent_server_ends_the_wait() throws Exception {
         try (SilentProxy proxy = new SilentProxy(database.nodes.server.port())) {
             JobRecords records = ready(behind(proxy));

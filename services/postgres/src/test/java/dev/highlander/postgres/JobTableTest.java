@@ -24,9 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The table of job records: its place, its creation, and the message of a node that can't use it. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class JobTableTest {
     private static final String ID = UUID.randomUUID().toString();
 

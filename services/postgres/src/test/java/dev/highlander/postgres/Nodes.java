@@ -14,6 +14,8 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Subscription;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.session.Channels;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -33,11 +35,10 @@ import java.util.function.Predicate;
 /** Some nodes in this JVM, on a real server and in a namespace of their own, and children that tell when they run. */
 public final class Nodes implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofMinutes(2);
-    public static final Lease LEASE = Lease.of(Duration.ofSeconds(2));
-    /** For tests that run side by side, and so have time for a longer settle. */
-    public static final Lease LONG_LEASE = Lease.of(Duration.ofSeconds(4));
-    /** For tests that fail if a session ends. A reply may take 2.4 s, and a settle takes 10 s. */
-    public static final Lease STEADY_LEASE = Lease.of(Duration.ofSeconds(8));
+    /** Long enough for a busy machine: a reply may take 2.4 s. A settle takes 10 s. */
+    public static final Lease LEASE = Lease.of(Duration.ofSeconds(8));
+    /** For tests that wait for several settles, and that also pass if a session ends by itself. */
+    public static final Lease SHORT_LEASE = Lease.of(Duration.ofSeconds(2));
 
     public final PostgresServer server;
     public final Namespace namespace = new Namespace("test-" + UUID.randomUUID());
@@ -89,8 +90,8 @@ public final class Nodes implements AutoCloseable {
         return open(builder(node));
     }
 
-    PostgresLocks openSteady(String node) {
-        return open(builder(node).lease(STEADY_LEASE));
+    PostgresLocks openShort(String node) {
+        return open(builder(node).lease(SHORT_LEASE));
     }
 
     /** For a problem that passes by itself: call this before you cause it. */
@@ -104,9 +105,17 @@ public final class Nodes implements AutoCloseable {
         return start(on, key, () -> {});
     }
 
+    /** Starts a key that nobody has run, and spares it the first settle by the message that an earlier holder would send. */
+    public Singleton startFirst(PostgresLocks on, Key key) throws Exception {
+        awaitReady(on);
+        execute("notify " + Channels.channel(namespace) + ", 'clean "
+                + LockId.of(key, namespace).wire() + " 1'");
+        return start(on, key);
+    }
+
     /** {@code atEnd} runs when the child was told to stop, before it ends. */
     Singleton start(PostgresLocks on, Key key, Runnable atEnd) {
-        // The children here do end when interrupted, and the lease is short.
+        // The children here do end when interrupted, and a halt would end all tests.
         Highlander highlander = Highlander.with(on).whenStuck(WhenStuck.REPORT);
         Singleton singleton = highlander.start(key, highlander.task(key.toString(), term -> {
             Running running = new Running(term, new CountDownLatch(1));

@@ -8,7 +8,6 @@ import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Nodes.Running;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Some session listens and stays in a transaction, so the server's queue of notifications fills up: what runs goes on. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class NotificationQueueTest {
     private static final Key ANOTHER = Key.of("another");
 
@@ -44,9 +44,9 @@ final class NotificationQueueTest {
         nodes = new Nodes(server);
     }
 
-    private void startRelayAndListener(Lease lease) throws Exception {
-        locks = nodes.open(nodes.builder("a").lease(lease));
-        nodes.start(locks, Key.of("relay"));
+    private void startRelayAndListener() throws Exception {
+        locks = nodes.open("a");
+        nodes.startFirst(locks, Key.of("relay"));
         relay = nodes.awaitStart();
         somebody = server.connect("postgres");
         somebody.createStatement().execute("listen chatter");
@@ -83,9 +83,8 @@ final class NotificationQueueTest {
 
     /** The server warns whoever says something then, every few seconds. */
     @Test
-    @Tag("thorough")
     void a_warning_that_it_is_half_full_is_none_about_the_key_that_is_started() throws Exception {
-        startRelayAndListener(Nodes.STEADY_LEASE);
+        startRelayAndListener();
         fill(0.55);
         int before = logged("NOTIFY queue is");
 
@@ -101,9 +100,8 @@ final class NotificationQueueTest {
     }
 
     @Test
-    @Tag("thorough")
     void when_it_is_full_nothing_starts_until_there_is_room() throws Exception {
-        startRelayAndListener(Nodes.STEADY_LEASE);
+        startRelayAndListener();
         try (Notifications heard = new Notifications(nodes)) {
             fill(0.3);
             heard.skipTo("quiet");
@@ -125,9 +123,8 @@ final class NotificationQueueTest {
 
     /** The holder has promised to announce its checks, and can't even take that back. */
     @Test
-    @Tag("thorough")
     void when_it_fills_up_between_two_checks_the_child_stops_and_starts_again_when_there_is_room() throws Exception {
-        startRelayAndListener(Nodes.STEADY_LEASE);
+        startRelayAndListener();
         CompletableFuture<Condition.Problem> problem = Nodes.nextProblem(locks);
 
         assertThatThrownBy(() -> nodes.execute(

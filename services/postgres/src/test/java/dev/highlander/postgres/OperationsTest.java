@@ -5,16 +5,18 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Singleton;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.session.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +30,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
 final class OperationsTest {
+    /** LATIN1 has no ł. */
+    private static final Key POLISH_KEY = Key.of("łódź \\u0142");
+
     private final Nodes nodes = new Nodes();
 
     @AfterEach
@@ -38,8 +43,8 @@ final class OperationsTest {
     @Test
     void what_a_node_holds_as_a_number_or_a_pair_no_other_program_gets_by_it() throws Exception {
         PostgresLocks locks = nodes.open("a");
-        nodes.start(locks, Key.number(-43));
-        nodes.start(locks, Key.pair(-2, Integer.MIN_VALUE));
+        nodes.startFirst(locks, Key.number(-43));
+        nodes.startFirst(locks, Key.pair(-2, Integer.MIN_VALUE));
         nodes.awaitStart();
         nodes.awaitStart();
         try (Connection foreign = nodes.server.connect("postgres");
@@ -72,11 +77,9 @@ final class OperationsTest {
     void a_namespace_and_a_key_of_any_characters_are_claimed_heard_of_and_found(String name) throws Exception {
         Namespace namespace = new Namespace(name);
         Key key = Key.of(name);
-        Lease lease = Nodes.STEADY_LEASE;
-        Singleton first = nodes.start(
-                nodes.open(nodes.builder("a '\"\\ ?").namespace(namespace).lease(lease)), key);
+        Singleton first = nodes.start(nodes.open(nodes.builder("a '\"\\ ?").namespace(namespace)), key);
         nodes.awaitStart();
-        nodes.start(nodes.open(nodes.builder("b '\"\\ ?").namespace(namespace).lease(lease)), key);
+        nodes.start(nodes.open(nodes.builder("b '\"\\ ?").namespace(namespace)), key);
         await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
             List<KeyStatus> seen = read(nodes.server.url(), namespace);
             assertThat(seen).extracting(KeyStatus::key).containsExactly(key);
@@ -93,6 +96,7 @@ final class OperationsTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_role_that_may_only_connect_runs_a_singleton_and_another_one_sees_who_does() throws Exception {
         String database = nodes.server.newDatabase();
         nodes.execute("revoke connect, temporary on database " + database + " from public");
@@ -121,6 +125,7 @@ final class OperationsTest {
 
     /** As after an update of the operating system below the server, which says so at each log-in. */
     @Test
+    @Tag("thorough")
     void a_database_whose_collations_are_of_an_older_version_serves_all_the_same() throws Exception {
         String database = "collated";
         nodes.execute("create database collated template template0 locale_provider builtin builtin_locale 'C.UTF-8'");
@@ -149,5 +154,43 @@ final class OperationsTest {
                                 "localtimestamp",
                                 "current_time",
                                 "age"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void the_status_shows_a_key_that_the_encoding_of_the_database_lacks() throws Exception {
+        String url = latinDatabase();
+        nodes.start(nodes.open(nodes.builder("a").url(url)), POLISH_KEY);
+        long token = nodes.awaitStart().term().token();
+
+        assertThat(PostgresDirectory.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(5)))
+                .singleElement()
+                .satisfies(status -> {
+                    assertThat(status.key()).isEqualTo(POLISH_KEY);
+                    assertThat(status.holder().orElseThrow().token()).hasValue(token);
+                });
+    }
+
+    @Test
+    @Tag("thorough")
+    void the_ledger_stores_a_key_that_the_encoding_of_the_database_lacks() throws Exception {
+        String url = latinDatabase();
+        nodes.start(
+                nodes.open(nodes.builder("a").node(Node.named("węzeł")).url(url).ledger()), POLISH_KEY);
+        long token = nodes.awaitStart().term().token();
+
+        assertThat(PostgresLedger.history(DatabaseUrl.parse(url), nodes.namespace, Optional.of(POLISH_KEY), 5))
+                .singleElement()
+                .satisfies(term -> {
+                    assertThat(term.key()).isEqualTo(POLISH_KEY);
+                    assertThat(term.node()).isEqualTo("węzeł");
+                    assertThat(term.token()).isEqualTo(token);
+                });
+    }
+
+    private String latinDatabase() throws SQLException {
+        String name = nodes.namespace.name();
+        nodes.execute("create database \"" + name + "\" template template0 encoding 'LATIN1' locale 'C'");
+        return nodes.server.url(name);
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.session.LedgerTable;
 import dev.highlander.postgres.internal.session.Query;
 import java.sql.Connection;
@@ -32,14 +33,18 @@ final class OwnDatabase implements AutoCloseable {
 
     /** A node of the role that keeps the ledger. */
     PostgresLocks.Builder builder(String node) {
-        return nodes.builder(node).url(url()).lease(Nodes.STEADY_LEASE).ledger();
+        return nodes.builder(node).url(url()).ledger();
     }
 
     /** Creates all tables for the role, in a namespace whose new keys start at once. */
     void openLedger() throws SQLException {
-        execute(String.join(";", PostgresLedger.tables(nodes.namespace, "public", Nodes.STEADY_LEASE, List.of(role))));
-        execute("update " + ledger + " set system_id = (select system_identifier from pg_control_system()),"
-                + " timeline = 1, started = now()");
+        execute(sqlOfOpenLedger(nodes.namespace, List.of(role)));
+    }
+
+    static String sqlOfOpenLedger(Namespace namespace, List<String> roles) {
+        return String.join(";", PostgresLedger.tables(namespace, "public", Nodes.LEASE, roles))
+                + "; update " + LedgerTable.nameOf(namespace)
+                + " set system_id = (select system_identifier from pg_control_system()), timeline = 1, started = now()";
     }
 
     void execute(String sql) throws SQLException {

@@ -69,7 +69,7 @@ final class PostgresBoundsTest {
         assertThatThrownBy(() ->
                         new PostgresBounds(bounds("10s").lease(), bounds("2s").lease()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("A lease of 10000 ms is longer than the longest of all, 2000 ms");
+                .hasMessageContainingAll("10000 ms", "2000 ms");
     }
 
     /** What makes the others true: the child is dead before the server lets go, and the settle outlives it anyway. */

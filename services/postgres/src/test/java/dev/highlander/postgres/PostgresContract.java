@@ -25,8 +25,13 @@ abstract class PostgresContract extends LocksContract {
         this.major = major;
     }
 
-    private PostgresServer server() {
-        return SERVERS.computeIfAbsent(major, PostgresServer::start);
+    PostgresServer server() {
+        return SERVERS.computeIfAbsent(
+                major,
+                unused -> PostgresServer.builder()
+                        .major(major)
+                        .setting("max_connections", "200")
+                        .start());
     }
 
     @Override
@@ -61,7 +66,7 @@ abstract class PostgresContract extends LocksContract {
                         .url(server().url())
                         .namespace(namespace)
                         .node(Node.named(node))
-                        .lease(Nodes.LONG_LEASE))
+                        .lease(Nodes.LEASE))
                 .connect();
     }
 

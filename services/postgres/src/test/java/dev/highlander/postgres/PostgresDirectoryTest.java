@@ -16,9 +16,12 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Who holds what and who waits, as anyone with a connection can see it. */
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
+@Execution(ExecutionMode.CONCURRENT)
 final class PostgresDirectoryTest {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -41,7 +44,7 @@ final class PostgresDirectoryTest {
 
     @Test
     void shows_the_holder_with_its_token_and_those_who_wait() throws Exception {
-        nodes.start(nodes.open("holder"), Key.of("a relay, of sorts"));
+        nodes.startFirst(nodes.open("holder"), Key.of("a relay, of sorts"));
         Running running = nodes.awaitStart();
         nodes.start(nodes.open("second"), Key.of("a relay, of sorts"));
         nodes.start(nodes.open("third"), Key.of("a relay, of sorts"));
@@ -62,7 +65,7 @@ final class PostgresDirectoryTest {
         try (SilentProxy proxy = new SilentProxy(nodes.server.port())) {
             String url = "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?"
                     + nodes.server.url().replaceFirst(".*\\?", "");
-            nodes.start(nodes.open(nodes.builder("frozen").url(url).lease(Nodes.STEADY_LEASE)), Key.of("relay"));
+            nodes.startFirst(nodes.open(nodes.builder("frozen").url(url)), Key.of("relay"));
             nodes.awaitStart();
             proxy.fallSilent();
 
@@ -84,7 +87,7 @@ final class PostgresDirectoryTest {
                     + nodes.server.url().replaceFirst(".*\\?", "");
             // The server ends the silent session after 1.1 leases, and the directory must be read before.
             PostgresLocks.Builder frozen = nodes.builder("frozen").url(url).ledger();
-            nodes.start(nodes.open(frozen.lease(Nodes.STEADY_LEASE)), Key.of("relay"));
+            nodes.startFirst(nodes.open(frozen), Key.of("relay"));
             Running running = nodes.awaitStart();
             long token = running.term().token();
             proxy.fallSilent();
@@ -130,7 +133,7 @@ final class PostgresDirectoryTest {
 
     @Test
     void another_namespace_shows_nothing_of_this_one() throws Exception {
-        nodes.start(nodes.open("holder"), Key.of("relay"));
+        nodes.startFirst(nodes.open("holder"), Key.of("relay"));
         nodes.awaitStart();
 
         assertThat(PostgresDirectory.read(

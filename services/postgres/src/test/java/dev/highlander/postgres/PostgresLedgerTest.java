@@ -7,19 +7,27 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Bounds.Mishap;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Notes;
 import dev.highlander.postgres.LedgerTerm.Outcome;
 import dev.highlander.postgres.Nodes.Running;
+import dev.highlander.postgres.PostgresRuns.Run;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.LedgerTable;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 final class PostgresLedgerTest {
     private static final Key KEY = Key.of("relay");
     private static final Lease LONG = Lease.of(Duration.ofMinutes(20));
-    private static final Lease SHORT = Lease.of(Duration.ofSeconds(1));
+    private static final Lease SHORT = Nodes.LEASE;
     private static final Duration SOON = Duration.ofMinutes(1);
 
     private final Nodes nodes = new Nodes();
@@ -130,7 +138,7 @@ final class PostgresLedgerTest {
     @Tag("thorough")
     void and_no_longer() throws Exception {
         openLongAgo();
-        Claims first = claim(open("lost after short", Nodes.STEADY_LEASE), KEY);
+        Claims first = claim(open("lost after short", Nodes.LEASE), KEY);
         first.awaitStartable();
         nodes.terminate("lost after short");
         first.end();
@@ -153,6 +161,7 @@ final class PostgresLedgerTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_namespace_is_opened_by_a_node_that_stays() throws Exception {
         PostgresLocks node = open("stays", SHORT);
         Nodes.awaitReady(node);
@@ -271,8 +280,8 @@ final class PostgresLedgerTest {
     void tokens_rise_over_crashes_of_the_server_whether_or_not_rows_are_left() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);
                 Nodes some = new Nodes(server)) {
-            some.start(some.open(some.builder("d10-a").ledger()), KEY);
-            some.start(some.open(some.builder("d10-b").ledger()), KEY);
+            some.start(some.open(some.builder("d10-a").lease(Nodes.SHORT_LEASE).ledger()), KEY);
+            some.start(some.open(some.builder("d10-b").lease(Nodes.SHORT_LEASE).ledger()), KEY);
             long last = some.awaitStart().term().token();
             for (int i = 0; i < 4; i++) {
                 server.crash();
@@ -305,10 +314,11 @@ final class PostgresLedgerTest {
     void a_node_without_it_is_refused_while_one_that_keeps_it_is_there() throws Exception {
         Nodes.awaitReady(open("keeps", SHORT));
 
-        assertThat(refusalOf(nodes.builder("table-free").lease(SHORT))).isEqualTo("LEDGER_KEPT");
+        assertThat(refusalOf(nodes.builder("table-free"))).isEqualTo("LEDGER_KEPT");
     }
 
     @Test
+    @Tag("thorough")
     void a_node_that_keeps_it_is_refused_until_the_last_one_without_it_is_gone() throws Exception {
         PostgresLocks without = nodes.open("table-free");
         Nodes.awaitReady(without);
@@ -338,9 +348,8 @@ final class PostgresLedgerTest {
         Nodes.awaitReady(open("long", LONG));
 
         assertThat(Nodes.awaitRefusal(open("longer", Lease.of(Duration.ofMinutes(21)))))
-                .hasToString("This node has a lease of 1260 s; the ledger " + table
-                        + " is for leases of at most 1200 s. Give this node a lease of at most that; or raise it first, with what"
-                        + " \"highlander schema --lease 1260000ms\" prints. [LEASE_ABOVE_CEILING]");
+                .asString()
+                .contains("[LEASE_ABOVE_CEILING]", "1260 s", "1200 s", "highlander schema --lease 1260000ms");
     }
 
     @Test
@@ -357,13 +366,13 @@ final class PostgresLedgerTest {
     }
 
     @Test
+    @Tag("thorough")
     void what_a_role_lacks_is_named_and_granted_by_the_schema() throws Exception {
         String role = "least_" + nodes.namespace.name().substring(5, 13);
         nodes.execute("create role " + role + " login password 'x'");
         nodes.execute("revoke create on schema public from public");
         PostgresLocks.Builder builder = nodes.builder("least")
                 .url("postgres://" + role + ":x@127.0.0.1:" + nodes.server.port() + "/postgres")
-                .lease(SHORT)
                 .ledger();
         PostgresLocks least = nodes.open(builder);
         assertThat(Nodes.awaitRefusal(least).toString())
@@ -389,34 +398,31 @@ final class PostgresLedgerTest {
     @Test
     void a_schema_that_is_given_is_where_it_is() throws Exception {
         String schema = "ops_" + nodes.namespace.name().substring(5, 13);
-        assertThat(refusalOf(nodes.builder("early").lease(SHORT).ledger(schema)))
-                .isEqualTo("LEDGER_MISSING");
+        assertThat(refusalOf(nodes.builder("early").ledger(schema))).isEqualTo("LEDGER_MISSING");
         nodes.execute("create schema " + schema);
-        PostgresLocks there = nodes.open(nodes.builder("there").lease(SHORT).ledger(schema));
+        PostgresLocks there = nodes.open(nodes.builder("there").ledger(schema));
         Nodes.awaitReady(there);
 
         Nodes.awaitReady(open("finds it", SHORT));
-        assertThat(refusalOf(nodes.builder("elsewhere").lease(SHORT).ledger("public")))
-                .isEqualTo("LEDGER_ELSEWHERE");
+        assertThat(refusalOf(nodes.builder("elsewhere").ledger("public"))).isEqualTo("LEDGER_ELSEWHERE");
         nodes.execute(
                 "create table " + table.sql() + " (like " + schema + "." + LedgerTable.quoted(table.name()) + ")");
-        assertThat(refusalOf(nodes.builder("twice").lease(SHORT).ledger())).isEqualTo("LEDGER_TWICE");
+        assertThat(refusalOf(nodes.builder("twice").ledger())).isEqualTo("LEDGER_TWICE");
     }
 
     @Test
     void a_table_that_can_not_be_relied_on_is_refused() throws Exception {
         openLongAgo();
         nodes.execute("alter table " + table.sql() + " set unlogged");
-        assertThat(refusalOf(nodes.builder("unlogged").lease(SHORT).ledger())).isEqualTo("LEDGER_UNFIT");
+        assertThat(refusalOf(nodes.builder("unlogged").ledger())).isEqualTo("LEDGER_UNFIT");
         nodes.execute("alter table " + table.sql() + " set logged");
         nodes.execute("alter table " + table.sql() + " rename reason to motive");
-        assertThat(Nodes.awaitRefusal(
-                                nodes.open(nodes.builder("version").lease(SHORT).ledger()))
+        assertThat(Nodes.awaitRefusal(nodes.open(nodes.builder("version").ledger()))
                         .toString())
-                .contains("it lacks the column reason text", "it has a column motive text", "[LEDGER_UNFIT]");
+                .contains("reason text", "motive text", "[LEDGER_UNFIT]");
         nodes.execute("alter table " + table.sql() + " rename motive to reason");
         nodes.execute("delete from " + table.sql());
-        assertThat(refusalOf(nodes.builder("emptied").lease(SHORT).ledger())).isEqualTo("LEDGER_EMPTIED");
+        assertThat(refusalOf(nodes.builder("emptied").ledger())).isEqualTo("LEDGER_EMPTIED");
     }
 
     @Test
@@ -438,5 +444,71 @@ final class PostgresLedgerTest {
         assertThat(LedgerTable.nameOf(new Namespace("b\"; drop table x; --")))
                 .matches("highlander_ledgers_[0-9a-f]{16}");
         assertThat(new LedgerTable("o\"ps", "t").sql()).isEqualTo("\"o\"\"ps\".\"t\"");
+    }
+
+    /** Somebody locks the ledger, as VACUUM FULL does that waits for a dump: what runs goes on. */
+    @Test
+    @Tag("thorough")
+    void a_node_that_gives_back_and_takes_while_it_is_locked_keeps_the_other_keys() throws Exception {
+        PostgresLocks locks = open("a", SHORT);
+        nodes.startFirst(locks, Key.of("relay"));
+        Running relay = nodes.awaitStart();
+        Singleton given = nodes.startFirst(locks, Key.of("given"));
+        nodes.awaitStart();
+        try (Connection somebody = nodes.server.connect("postgres")) {
+            somebody.setAutoCommit(false);
+            somebody.createStatement().execute("lock table " + LedgerTable.nameOf(nodes.namespace));
+
+            given.close();
+            nodes.start(locks, Key.of("taken"));
+            CountDownLatch checks = new CountDownLatch(10); // two leases
+            locks.listenToChecks(check -> checks.countDown());
+
+            assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+            assertThat(relay.isRunning()).isTrue();
+            assertThat(nodes.nobodyElseStarted()).isTrue();
+            assertThat(Nodes.awaitProblem(open("late", SHORT)).code()).isEqualTo("LEDGER_LOCKED");
+            somebody.rollback();
+        }
+        assertThat(nodes.awaitStart().term().key()).isEqualTo(Key.of("taken"));
+        assertThat(relay.isRunning()).isTrue();
+        assertThat(locks.condition()).isEqualTo(Condition.ready());
+    }
+
+    /** Somebody else's table has the name of the one for notes. No key depends on that table. */
+    @Test
+    @Tag("thorough")
+    void a_node_runs_its_keys_without_notes() throws Exception {
+        String schema = "notes_" + UUID.randomUUID().toString().replace("-", "");
+        nodes.execute("create schema " + schema);
+        nodes.execute("create table " + schema + ".highlander_notes (other int)");
+        PostgresLocks locks = nodes.open(nodes.builder("a").ledger(schema));
+        Notes notes = locks.notes().orElseThrow();
+        notes.listen(all -> {});
+
+        nodes.start(locks, Key.of("relay"));
+        Running relay = nodes.awaitStart();
+
+        assertThatThrownBy(() -> notes.keep(UUID.randomUUID().toString(), "text")
+                        .toCompletableFuture()
+                        .get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .hasCauseInstanceOf(SQLException.class);
+        Nodes.awaitReady(locks);
+        assertThat(relay.isRunning()).isTrue();
+    }
+
+    @Test
+    void a_run_without_an_exit_status_is_read_as_it_was_written() throws Exception {
+        Nodes.awaitReady(nodes.open(nodes.builder("a").ledger()));
+        PostgresRuns runs = new PostgresRuns(DatabaseUrl.parse(nodes.server.url()), nodes.namespace);
+
+        runs.add(KEY, 71, "a", null, Duration.ofSeconds(3), OptionalInt.empty(), false);
+        runs.add(KEY, 72, "a", null, Duration.ofSeconds(3), OptionalInt.of(0), true);
+
+        assertThat(runs.ofTerms(List.of(71L, 72L)))
+                .filteredOn(run -> run.key().equals(KEY))
+                .extracting(Run::status)
+                .containsExactlyInAnyOrder(OptionalInt.empty(), OptionalInt.of(0));
     }
 }

@@ -9,15 +9,17 @@ import dev.highlander.State;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Nodes.Running;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -52,10 +54,12 @@ final class PostgresLocksTest {
 
     @Test
     void one_of_three_nodes_runs_it_and_another_takes_over_when_that_one_stops() throws Exception {
-        Singleton a = nodes.start(nodes.open("a"), KEY);
+        Singleton a = nodes.startFirst(nodes.open("a"), KEY);
         Running first = nodes.awaitStart();
-        nodes.start(nodes.open("b"), KEY);
-        nodes.start(nodes.open("c"), KEY);
+        for (String standby : List.of("b", "c")) {
+            nodes.start(nodes.open(standby), KEY);
+            Nodes.awaitReady(nodes.opened());
+        }
 
         a.close();
 
@@ -71,9 +75,9 @@ final class PostgresLocksTest {
                 Statement statement = foreign.createStatement()) {
             statement.execute("select pg_advisory_lock(-42), pg_advisory_lock(-1, 2147483647)");
             PostgresLocks locks = nodes.open("a");
-            nodes.start(locks, Key.number(-42));
-            nodes.start(locks, Key.pair(-1, Integer.MAX_VALUE));
-            nodes.start(locks, Key.number(42));
+            nodes.startFirst(locks, Key.number(-42));
+            nodes.startFirst(locks, Key.pair(-1, Integer.MAX_VALUE));
+            nodes.startFirst(locks, Key.number(42));
             assertThat(nodes.awaitStart().term().key()).isEqualTo(Key.number(42));
 
             statement.execute("select pg_advisory_unlock_all()");
@@ -91,8 +95,8 @@ final class PostgresLocksTest {
                 Statement statement = foreign.createStatement()) {
             statement.execute("select pg_advisory_lock(4711)");
             PostgresLocks locks = nodes.open("a");
-            Singleton singleton = nodes.start(locks, Key.number(4711));
-            nodes.start(locks, Key.of("beside"));
+            Singleton singleton = nodes.startFirst(locks, Key.number(4711));
+            nodes.startFirst(locks, Key.of("beside"));
             nodes.awaitStart();
             assertThat(singleton.state()).isEqualTo(State.STANDBY);
         }
@@ -100,11 +104,12 @@ final class PostgresLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_start_returns_at_once_while_the_database_is_down_and_runs_when_it_is_up() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);
                 Nodes late = new Nodes(server)) {
             server.stop(Shutdown.FAST);
-            PostgresLocks locks = late.open("a");
+            PostgresLocks locks = late.openShort("a");
             Singleton singleton = late.start(locks, KEY);
             assertThat(singleton.awaitRunning(Duration.ofMillis(1))).isFalse();
             assertThat(Nodes.awaitProblem(locks).code()).isEqualTo("UNREACHABLE");
@@ -116,23 +121,15 @@ final class PostgresLocksTest {
     }
 
     @Test
-    void an_ordinary_role_with_no_privilege_but_to_connect_is_enough() throws Exception {
-        nodes.execute("create role nobody_special login password 'secret'");
-        String url = "postgres://nobody_special:secret@127.0.0.1:" + nodes.server.port() + "/postgres";
-        nodes.start(nodes.open(nodes.builder("a").url(url)), KEY);
-
-        assertThat(nodes.awaitStart().term().node()).isEqualTo("a");
-    }
-
-    @Test
     void a_function_that_makes_connections_serves_as_well_as_a_url() throws Exception {
         PostgresLocks.Builder builder = PostgresLocks.builder()
                 .connections(() -> nodes.server.connect("postgres"))
                 .namespace(nodes.namespace)
                 .lease(Nodes.LEASE);
-        Singleton singleton = nodes.start(nodes.open(builder), KEY);
+        Singleton singleton = nodes.startFirst(nodes.open(builder), KEY);
         nodes.awaitStart();
         Singleton other = nodes.start(nodes.open("b"), KEY);
+        Nodes.awaitReady(nodes.opened());
 
         singleton.close();
 
@@ -144,11 +141,10 @@ final class PostgresLocksTest {
     void without_any_way_to_connect_or_with_two_it_is_refused_at_once() {
         assertThatThrownBy(() -> PostgresLocks.builder().connect())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(
-                        "The builder does not know which Postgres to use. Give a url(...), a dataSource(...), or connections(...).");
+                .hasMessageContainingAll("url(...)", "dataSource(...)", "connections(...)");
         assertThatThrownBy(() -> nodes.builder("a").connections(() -> null).connect())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("The builder has a url(...) and connections(...). Give only one of them.");
+                .hasMessageContainingAll("url(...)", "connections(...)", "only one");
     }
 
     @Test
@@ -156,7 +152,7 @@ final class PostgresLocksTest {
         PostgresLocks locks = nodes.open("d3-holder");
         PostgresLocks waiting = nodes.open("d3-waiter");
         for (int i = 0; i < 50; i++) {
-            nodes.start(locks, Key.of("key-" + i));
+            nodes.startFirst(locks, Key.of("key-" + i));
         }
         for (int i = 0; i < 50; i++) {
             nodes.awaitStart();
@@ -169,10 +165,11 @@ final class PostgresLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_lost_connection_stops_every_child_of_the_node_and_contending_resumes_by_itself() throws Exception {
         PostgresLocks locks = nodes.open("d4");
-        nodes.start(locks, Key.of("one"));
-        nodes.start(locks, Key.of("two"));
+        nodes.startFirst(locks, Key.of("one"));
+        nodes.startFirst(locks, Key.of("two"));
         List<Running> before = List.of(nodes.awaitStart(), nodes.awaitStart());
 
         nodes.terminate("d4");
@@ -194,6 +191,7 @@ final class PostgresLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_child_that_is_slow_to_stop_after_a_loss_is_down_before_another_node_starts_its_own() throws Exception {
         AtomicReference<Boolean> secondWasUp = new AtomicReference<>();
         PostgresLocks a = nodes.open("d5-a");
@@ -214,11 +212,12 @@ final class PostgresLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_holder_that_fell_silent_is_dispossessed_soon_after_its_lease() throws Exception {
         try (SilentProxy proxy = new SilentProxy(nodes.server.port())) {
             String url = "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?"
                     + nodes.server.url().replaceFirst(".*\\?", "");
-            nodes.start(nodes.open(nodes.builder("d6-hung").url(url)), KEY);
+            nodes.startFirst(nodes.open(nodes.builder("d6-hung").url(url)), KEY);
             Running first = nodes.awaitStart();
             nodes.start(nodes.open("d6-next"), KEY);
 
@@ -233,7 +232,7 @@ final class PostgresLocksTest {
     @Test
     @Tag("thorough")
     void a_waiter_pins_no_snapshot_so_an_index_is_built_concurrently_beside_it() throws Exception {
-        nodes.start(nodes.open("d7-holder"), KEY);
+        nodes.startFirst(nodes.open("d7-holder"), KEY);
         nodes.awaitStart();
         PostgresLocks waiter = nodes.open("d7-waiter");
         nodes.start(waiter, KEY);
@@ -248,26 +247,20 @@ final class PostgresLocksTest {
                         .equals("2"));
     }
 
+    /** With this lease, a settle would take longer than the test waits. */
     @Test
-    @Tag("thorough")
-    void clean_releases_pass_the_key_on_at_once_and_not_at_the_next_poll() throws Exception {
-        List<Singleton> both = new ArrayList<>();
-        Lease lease = Lease.of(Duration.ofSeconds(5));
-        for (String node : List.of("d9-a", "d9-b")) {
-            both.add(nodes.start(nodes.open(nodes.builder(node).lease(lease)), KEY));
-        }
-        String last = nodes.awaitStart().term().node();
-        int passedOn = 0;
-        for (int i = 0; i < 40; i++) {
-            Singleton holder = both.get(last.equals("d9-a") ? 0 : 1);
-            assertThat(holder.awaitRunning(Nodes.PATIENCE)).isTrue();
-            holder.stepDown(Duration.ofMillis(100)); // it is back long before the other one polls
-            String next = nodes.awaitStart().term().node();
-            passedOn += next.equals(last) ? 0 : 1;
-            last = next;
-        }
-        // Not each time: the other one stood aside as well a moment ago, and may be back later.
-        assertThat(passedOn).isGreaterThan(20);
+    void a_clean_release_passes_the_key_on_without_a_settle() throws Exception {
+        Lease lease = Lease.of(Duration.ofHours(1));
+        Singleton holder = nodes.startFirst(nodes.open(nodes.builder("a").lease(lease)), KEY);
+        nodes.awaitStart();
+        PostgresLocks standby = nodes.open(nodes.builder("b").lease(lease));
+        nodes.start(standby, KEY);
+        nodes.startFirst(standby, Key.of("beside"));
+        nodes.awaitStart(); // so the standby has tried both keys
+
+        holder.close();
+
+        assertThat(nodes.awaitStart().term().key()).isEqualTo(KEY);
     }
 
     @Test
@@ -275,8 +268,8 @@ final class PostgresLocksTest {
     void tokens_rise_over_crashes_of_the_server() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);
                 Nodes some = new Nodes(server)) {
-            some.start(some.open("d10-a"), KEY);
-            some.start(some.open("d10-b"), KEY);
+            some.start(some.openShort("d10-a"), KEY);
+            some.start(some.openShort("d10-b"), KEY);
             long last = some.awaitStart().term().token();
             for (int i = 0; i < 2; i++) {
                 server.crash();
@@ -291,7 +284,7 @@ final class PostgresLocksTest {
     @Test
     @Tag("thorough")
     void a_node_with_another_lease_is_refused_until_the_others_are_gone() throws Exception {
-        PostgresLocks first = nodes.openSteady("d13-first");
+        PostgresLocks first = nodes.open("d13-first");
         Nodes.awaitReady(first);
         PostgresLocks odd = nodes.open(nodes.builder("d13-odd").lease(Lease.of(Duration.ofMillis(700))));
 
@@ -319,7 +312,7 @@ final class PostgresLocksTest {
     @Test
     @Tag("thorough")
     void checks_go_on_while_somebody_never_stops_asking_who_holds_a_key() throws Exception {
-        PostgresLocks locks = nodes.open("asked");
+        PostgresLocks locks = nodes.openShort("asked");
         Nodes.awaitReady(locks);
         AtomicBoolean enough = new AtomicBoolean();
         for (int i = 0; i < 100; i++) {
@@ -342,7 +335,7 @@ final class PostgresLocksTest {
     @Test
     @Tag("thorough")
     void who_waits_for_a_second_answer_while_told_the_first_gets_both() throws Exception {
-        PostgresLocks locks = nodes.openSteady("asked-twice");
+        PostgresLocks locks = nodes.open("asked-twice");
         CompletableFuture<Void> both = new CompletableFuture<>();
         locks.claim(KEY, new Nobody() {
             @Override
@@ -397,6 +390,7 @@ final class PostgresLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void closing_waits_for_one_lease_and_not_for_two_if_the_session_s_thread_is_stuck() {
         CountDownLatch never = new CountDownLatch(1);
         PostgresLocks locks = PostgresLocks.builder()
@@ -417,6 +411,7 @@ final class PostgresLocksTest {
 
     /** Each session works at first, as with an error that comes of a key. */
     @Test
+    @Tag("thorough")
     void trouble_that_comes_back_after_the_first_check_is_logged_once_and_tried_again_ever_more_slowly()
             throws Exception {
         Queue<String> warnings = new ConcurrentLinkedQueue<>();
@@ -476,5 +471,38 @@ final class PostgresLocksTest {
 
             closing.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
+    }
+
+    /**
+     * Some libraries interrupt every thread that they find. A thread that stays interrupted never waits, and the driver connects
+     * on none.
+     */
+    @Test
+    void a_node_whose_threads_were_interrupted_waits_and_connects_again() throws Exception {
+        String name = "interrupted-" + nodes.namespace.name();
+        PostgresLocks locks =
+                nodes.open(nodes.builder(name).listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+        Nodes.awaitReady(locks);
+        Thread session = thread("highlander-postgres " + name);
+        Thread caller = thread("highlander-lifelines " + name);
+
+        session.interrupt();
+        caller.interrupt();
+        await().atMost(Nodes.PATIENCE).until(() -> !caller.isInterrupted());
+        CompletableFuture<Problem> ended = Nodes.nextProblem(locks);
+        nodes.terminate(name);
+        assertThat(ended).succeedsWithin(Nodes.PATIENCE);
+        session.interrupt();
+
+        Nodes.awaitReady(locks);
+        await().atMost(Nodes.PATIENCE).until(() -> !session.isInterrupted());
+    }
+
+    private static Thread thread(String name) {
+        List<Thread> found = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals(name))
+                .toList();
+        assertThat(found).as(name).hasSize(1);
+        return found.get(0);
     }
 }

@@ -8,6 +8,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,13 +19,14 @@ final class PreviousTokenTest {
     private static final Key KEY = Key.of("report");
 
     @Test
+    @Tag("thorough")
     void a_node_that_joined_during_the_term_knows_it_after_a_clean_stop_and_one_that_joins_later_does_not()
             throws Exception {
         try (Nodes nodes = new Nodes()) {
-            PostgresLocks old = nodes.open(nodes.builder("old").lease(Nodes.LONG_LEASE));
+            PostgresLocks old = nodes.open("old");
             Hold first = take(old);
             assertThat(first.previousToken()).isEmpty();
-            PostgresLocks joined = nodes.open(nodes.builder("joined").lease(Nodes.LONG_LEASE));
+            PostgresLocks joined = nodes.open("joined");
             Nodes.awaitReady(joined);
 
             stop(old, first);
@@ -32,7 +34,7 @@ final class PreviousTokenTest {
             assertThat(second.previousToken()).hasValue(first.token());
 
             stop(joined, second);
-            Hold third = take(nodes.open(nodes.builder("late").lease(Nodes.LONG_LEASE)));
+            Hold third = take(nodes.open("late"));
             assertThat(third.previousToken()).isEmpty();
             third.release();
         }

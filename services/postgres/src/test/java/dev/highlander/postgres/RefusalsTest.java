@@ -7,15 +7,16 @@ import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
-import dev.highlander.lock.Key;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What stands in the way of a session is named, with its remedy. The texts themselves are in ProblemsTest. */
+@Execution(ExecutionMode.CONCURRENT)
 final class RefusalsTest {
     private final Nodes nodes = new Nodes();
 
@@ -97,33 +98,6 @@ final class RefusalsTest {
             server.startAgain();
 
             assertThat(Nodes.awaitRefusal(some.open("a")).code()).isEqualTo("IN_RECOVERY");
-        }
-    }
-
-    @Test
-    @Tag("thorough")
-    void a_lock_table_that_is_full() throws Exception {
-        try (PostgresServer server = PostgresServer.builder()
-                        .major(18)
-                        .setting("max_locks_per_transaction", "10")
-                        .setting("max_connections", "20")
-                        .start();
-                Nodes some = new Nodes(server);
-                Connection hog = server.connect("postgres");
-                Statement statement = hog.createStatement()) {
-            PostgresLocks locks = some.open("a");
-            Nodes.awaitReady(locks);
-            statement.execute("do $$ declare i bigint := 0; begin loop i := i + 1;"
-                    + " begin perform pg_advisory_lock(i); exception when out_of_memory then exit; end;"
-                    + " end loop; end $$");
-            for (int i = 0; i < 200; i++) {
-                locks.claim(Key.of("key-" + i), new Nobody());
-            }
-
-            Problem problem = Nodes.awaitRefusal(locks);
-
-            assertThat(problem.code()).isEqualTo("LOCK_TABLE_FULL");
-            assertThat(problem.remedy()).contains("max_locks_per_transaction");
         }
     }
 

@@ -20,8 +20,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Supervisors over children that are wrapped on a real Postgres. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class RestartsOnPostgresTest {
     private static final Key KEY = Key.of("relay");
 
@@ -35,8 +39,7 @@ final class RestartsOnPostgresTest {
     }
 
     /** Its child is restarted in place twice an hour at most; its supervisor bears no end at all. */
-    private Supervisor app(String node, boolean crashes) throws Exception {
-        PostgresLocks locks = nodes.open(node);
+    private Supervisor app(PostgresLocks locks, boolean crashes) throws Exception {
         Highlander highlander = Highlander.with(locks)
                 .whenStuck(WhenStuck.REPORT)
                 .restartInPlace(2, Duration.ofHours(1))
@@ -61,13 +64,15 @@ final class RestartsOnPostgresTest {
 
     @Test
     void a_child_that_crash_loops_on_one_node_keeps_its_token_and_then_runs_on_another() throws Exception {
-        try (Supervisor bad = app("bad", true)) {
+        PostgresLocks standby = nodes.open("good");
+        Nodes.awaitReady(standby); // so it hears the clean release, and need not settle
+        try (Supervisor bad = app(nodes.open("bad"), true)) {
             String first = next();
             assertThat(List.of(next(), next()))
                     .as("restarted under the same term")
                     .containsOnly(first);
 
-            try (Supervisor good = app("good", false)) {
+            try (Supervisor good = app(standby, false)) {
                 assertThat(next()).startsWith("good ");
                 assertThat(bad.ended().toCompletableFuture()).isNotDone();
                 assertThat(good.ended().toCompletableFuture()).isNotDone();
@@ -81,9 +86,8 @@ final class RestartsOnPostgresTest {
     }
 
     @Test
-    @Tag("thorough")
     void sessions_that_end_again_and_again_use_up_no_restarts() throws Exception {
-        try (Supervisor app = app("often cut", false)) {
+        try (Supervisor app = app(nodes.openShort("often cut"), false)) {
             String before = next();
             for (int i = 0; i < 5; i++) {
                 nodes.terminate("often cut");

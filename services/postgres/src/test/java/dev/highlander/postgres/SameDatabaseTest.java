@@ -48,6 +48,7 @@ final class SameDatabaseTest {
             "select current_database() || ' ' || inet_server_port() || ' ' || current_user || ' '"
                     + " || coalesce((select ssl from pg_stat_ssl where pid = pg_backend_pid())::text, 'hidden')";
     private static final String NOWHERE = "nowhere";
+    private static final boolean HAS_PSQL = isThere("psql");
 
     /** Where the driver looks first. */
     private static final String SERVICE_FILE = "org.postgresql.pgservicefile";
@@ -241,7 +242,7 @@ final class SameDatabaseTest {
             PGTARGETSESSIONATTRS=read-write | postgres://postgres@127.0.0.1:{tls}/postgres
             """)
     void the_text_leads_to_where_psql_lands(String variables, String text) throws Exception {
-        assumeTrue(isThere("psql"), "There is no psql on the PATH (Debian's package postgresql-client has it).");
+        assumeTrue(HAS_PSQL, "There is no psql on the PATH (Debian's package postgresql-client has it).");
         Map<String, String> environment = environment(variables);
 
         String psql = psql(filled(text), environment);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an administrator may have set, on a server that has all of it. */
+@Tag("thorough")
 final class ServerSideTest {
     private static final Key KEY = Key.of("relay");
 
@@ -85,7 +86,7 @@ final class ServerSideTest {
     @Test
     void a_server_that_is_made_read_only_takes_the_key_from_its_holder_by_name_until_it_is_so_no_more()
             throws Exception {
-        PostgresLocks locks = nodes.open("holder");
+        PostgresLocks locks = nodes.openShort("holder");
         nodes.start(locks, KEY);
         Running first = nodes.awaitStart();
         CountDownLatch named = new CountDownLatch(1);
@@ -110,7 +111,6 @@ final class ServerSideTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_log_in_that_pg_hba_conf_refuses() throws Exception {
         nodes.execute("create role barred login password 'x'");
         server.access("host all barred 127.0.0.1/32 reject");
@@ -122,7 +122,6 @@ final class ServerSideTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_server_that_has_no_connection_left_is_named_and_used_as_soon_as_it_has_one() throws Exception {
         nodes.execute("create role many login password 'x'");
         List<Connection> taken = new ArrayList<>();
@@ -145,15 +144,13 @@ final class ServerSideTest {
 
     /** A node that waits checks every half lease: the administrator's times would end its session before. */
     @Test
-    @Tag("thorough")
     void an_administrators_own_timeouts_do_not_end_the_session() throws Exception {
         nodes.execute("create role hurried login password 'x'");
         nodes.execute("alter role hurried set idle_session_timeout = '100ms'");
         nodes.execute("alter role hurried set lock_timeout = '1s'");
         nodes.execute("alter database postgres set statement_timeout = '5s'");
         try {
-            PostgresLocks locks =
-                    nodes.open(nodes.builder("waits").url(url("hurried", "")).lease(Nodes.STEADY_LEASE));
+            PostgresLocks locks = nodes.open(nodes.builder("waits").url(url("hurried", "")));
             Nodes.awaitReady(locks);
             CountDownLatch checks = new CountDownLatch(3);
             CountDownLatch troubles = new CountDownLatch(1);
@@ -175,7 +172,7 @@ final class ServerSideTest {
 
     @Test
     void a_server_whose_certificate_is_verified_serves() throws Exception {
-        nodes.start(nodes.open(nodes.builder("tls").url(verified("127.0.0.1", "right.pem"))), KEY);
+        nodes.startFirst(nodes.open(nodes.builder("tls").url(verified("127.0.0.1", "right.pem"))), KEY);
         Running running = nodes.awaitStart();
 
         assertThat(running.term().isHeld()).isTrue();
@@ -185,19 +182,16 @@ final class ServerSideTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_certificate_that_nobody_trusted_has_signed_is_refused_by_name() throws Exception {
         assertThat(problemOf(verified("127.0.0.1", "wrong.pem")).code()).isEqualTo("CERTIFICATE");
     }
 
     @Test
-    @Tag("thorough")
     void a_certificate_for_another_host_is_refused_by_name() throws Exception {
         assertThat(problemOf(verified("localhost", "right.pem")).code()).isEqualTo("CERTIFICATE");
     }
 
     @Test
-    @Tag("thorough")
     void a_log_in_that_is_bound_to_its_channel_serves() throws Exception {
         nodes.execute("create role bound login password 'x'");
         server.access("hostssl all bound 127.0.0.1/32 scram-sha-256", "host all bound 127.0.0.1/32 reject");

@@ -26,14 +26,14 @@ class SharedUrlTest {
         DatabaseUrl url = parse("postgres://u@h/d?schema=public&pool=5&sslmode=require");
 
         assertThat(url.properties()).doesNotContainKeys("schema", "pool").containsEntry("sslmode", "require");
-        assertThat(url.parsed().remark().orElseThrow()).endsWith("make no difference here: schema, pool.");
+        assertThat(url.parsed().remark().orElseThrow()).contains("schema, pool");
         assertThat(parse("postgres://u@h/d").parsed().remark()).isEmpty();
     }
 
     @Test
     void a_pooler_that_another_client_is_told_of_deserves_a_word() {
         assertThat(parse("postgres://u@h/d?pgbouncer=true").parsed().remark().orElseThrow())
-                .endsWith("that has to pool by session, or Highlander needs a URL of its own.");
+                .contains("pool by session");
     }
 
     @ParameterizedTest

@@ -12,9 +12,11 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With {@code -DsocksProxyHost}, the driver leaves it to the proxy to find the server. */
+@Tag("thorough")
 final class SocksProxyTest {
     /** Another process, since the setting is for all connections of a JVM. */
     static final class Node {

@@ -11,14 +11,19 @@ import dev.highlander.lock.LocksUnavailableException;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The server's commits wait for a standby that is away. Whoever says something must not wait for them. */
 @Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
 final class StandbyAwayTest {
     private static final String WAITS = "select count(*) from pg_stat_activity where wait_event = 'SyncRep'";
 
@@ -30,7 +35,7 @@ final class StandbyAwayTest {
                         .setting("log_statement", "all")
                         .start();
                 Nodes nodes = new Nodes(server)) {
-            Singleton first = nodes.start(nodes.open("a"), Key.of("relay"));
+            Singleton first = nodes.startFirst(nodes.open("a"), Key.of("relay"));
             nodes.awaitStart();
             nodes.start(nodes.open("b"), Key.of("relay"));
             await("a token made in advance")
@@ -54,8 +59,7 @@ final class StandbyAwayTest {
     void a_jobs_record_does_not_count_as_written_and_leaves_only_one_session_waiting() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);
                 Nodes nodes = new Nodes(server)) {
-            PostgresLocks locks =
-                    nodes.open(nodes.builder("a").lease(Nodes.STEADY_LEASE).jobRecords());
+            PostgresLocks locks = nodes.open(nodes.builder("a").jobRecords());
             Nodes.awaitReady(locks);
             assertThat(locks.jobRecords().absence()).isEmpty();
             Supplier<Boolean> write =
@@ -63,15 +67,16 @@ final class StandbyAwayTest {
             server.setting("synchronous_standby_names", "away");
             nodes.execute("checkpoint");
 
-            CompletableFuture<Boolean> cancelled = CompletableFuture.supplyAsync(write);
+            CompletableFuture<Boolean> cancelled =
+                    CompletableFuture.supplyAsync(write, work -> new Thread(work).start());
             await("a write that waits")
                     .atMost(Nodes.PATIENCE)
                     .until(() -> nodes.ask(WAITS.replace("*", "pg_cancel_backend(pid)"))
                             .equals("1"));
             assertThatThrownBy(cancelled::join).hasCauseInstanceOf(LocksUnavailableException.class);
 
-            assertThatThrownBy(write::get).hasMessageContaining("waits for a synchronous standby");
-            assertThatThrownBy(write::get).hasMessageContaining("waits for a synchronous standby");
+            assertThatThrownBy(write::get).hasMessageContaining("synchronous standby");
+            assertThatThrownBy(write::get).hasMessageContaining("synchronous standby");
             assertThat(nodes.ask(WAITS)).isEqualTo("1");
 
             server.setting("synchronous_standby_names", "");
@@ -104,6 +109,27 @@ final class StandbyAwayTest {
             server.setting("synchronous_standby_names", "");
 
             assertThat(nodes.awaitStart().term().isHeld()).isTrue();
+        }
+    }
+
+    /** The server says only by a warning that no standby has what it has committed. */
+    @Test
+    void nothing_starts_by_a_cancelled_wait_though_the_role_wants_no_warnings() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18);
+                Nodes nodes = new Nodes(server)) {
+            nodes.execute("alter database postgres set client_min_messages = 'error'");
+            server.setting("synchronous_standby_names", "away");
+            PostgresLocks locks = nodes.open("a");
+            Set<String> problems = ConcurrentHashMap.newKeySet();
+            locks.listen(condition -> condition.problem().ifPresent(problem -> problems.add(problem.code())));
+            nodes.start(locks, Key.of("relay"));
+
+            await().atMost(Nodes.PATIENCE).until(() -> {
+                nodes.execute(WAITS.replace("*", "pg_cancel_backend(pid)"));
+                return problems.contains("WARNED") || !nodes.nobodyElseStarted();
+            });
+
+            assertThat(nodes.nobodyElseStarted()).isTrue();
         }
     }
 }

@@ -11,8 +11,11 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A success in the future once blocked its job until that date. Runs of a job that never succeeded were kept for ever. */
+@Execution(ExecutionMode.CONCURRENT)
 final class StoredTimesTrustedTest {
     private static final Key KEY = Key.of("backup");
     private static final Duration DAY = Duration.ofDays(1);

@@ -10,9 +10,14 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The first end of a command created {@code highlander_runs}, and that stopped the application's logical replication. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class TableMadeAtAHandoverTest {
     private static final String OF_TABLES = " from pg_class where relname like 'highlander%' and relkind = 'r'";
 
@@ -30,7 +35,7 @@ final class TableMadeAtAHandoverTest {
 
     private void createLedgerAlone(String... roles) throws SQLException {
         database.execute(String.join(
-                ";", PostgresLedger.schema(database.nodes.namespace, "public", Nodes.STEADY_LEASE, List.of(roles))));
+                ";", PostgresLedger.schema(database.nodes.namespace, "public", Nodes.LEASE, List.of(roles))));
     }
 
     private void assertAllTables() throws SQLException {

@@ -77,8 +77,7 @@ final class TermDataSourceTest {
     }
 
     private Singleton start(String node, DataSource database) {
-        Highlander highlander = Highlander.with(nodes.open(nodes.builder(node).lease(Nodes.LONG_LEASE)))
-                .whenStuck(WhenStuck.REPORT);
+        Highlander highlander = Highlander.with(nodes.open(node)).whenStuck(WhenStuck.REPORT);
         AtomicBoolean again = new AtomicBoolean();
         return highlander.start(KEY, highlander.task("relay", term -> {
             if (again.getAndSet(true)) {

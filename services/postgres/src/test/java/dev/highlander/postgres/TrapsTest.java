@@ -16,6 +16,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a lock written by hand falls into, first shown and then avoided. Two more are where they can be shown: a cancelled
@@ -37,6 +40,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * {@code Time} and of losing a key.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class TrapsTest {
     private static final Key KEY = Key.of("relay");
 
@@ -85,13 +89,8 @@ final class TrapsTest {
     }
 
     @Test
-    @Tag("thorough")
     void trap_a_batch_that_fails_keeps_the_locks_that_it_took() throws Exception {
-        try (PostgresServer small = PostgresServer.builder()
-                        .major(18)
-                        .setting("max_locks_per_transaction", "10")
-                        .setting("max_connections", "20")
-                        .start();
+        try (PostgresServer small = withFewLocks(18, 10);
                 Nodes some = new Nodes(small)) {
             String held = "select count(*) from pg_locks where locktype = 'advisory' and mode = 'ExclusiveLock'";
             try (Connection byHand = small.connect("postgres");
@@ -122,17 +121,12 @@ final class TrapsTest {
     }
 
     @Test
-    @Tag("thorough")
     void trap_a_full_table_of_locks_is_full_for_all_sessions() throws Exception {
-        try (PostgresServer small = PostgresServer.builder()
-                        .major(18)
-                        .setting("max_locks_per_transaction", "10")
-                        .setting("max_connections", "20")
-                        .start();
+        try (PostgresServer small = withFewLocks(18, 10);
                 Nodes some = new Nodes(small);
                 Connection other = small.connect("postgres");
                 Statement statement = other.createStatement()) {
-            PostgresLocks locks = some.openSteady("trap-full");
+            PostgresLocks locks = some.open("trap-full");
             Nodes.awaitReady(locks);
 
             Keeper keeper = new Keeper();
@@ -157,19 +151,13 @@ final class TrapsTest {
     }
 
     @Test
-    @Tag("thorough")
     void trap_a_full_table_of_locks_nor_do_several_nodes_fill_it_together() throws Exception {
-        try (PostgresServer small = PostgresServer.builder()
-                        .major(18)
-                        .setting("max_locks_per_transaction", "20")
-                        .setting("max_connections", "20")
-                        .start();
+        try (PostgresServer small = withFewLocks(18, 20);
                 Nodes some = new Nodes(small);
                 Connection other = small.connect("postgres");
                 Statement statement = other.createStatement()) {
             Keeper keeper = new Keeper();
-            List<PostgresLocks> three =
-                    List.of(some.openSteady("one"), some.openSteady("two"), some.openSteady("three"));
+            List<PostgresLocks> three = List.of(some.open("one"), some.open("two"), some.open("three"));
             for (PostgresLocks locks : three) {
                 Nodes.awaitReady(locks);
             }
@@ -187,12 +175,12 @@ final class TrapsTest {
                 });
             }
 
-            long end = System.nanoTime() + Nodes.PATIENCE.toNanos();
-            while (checks.getCount() > 0 || (keeper.holds.size() < 200 && System.nanoTime() - end < 0)) {
+            await().atMost(Nodes.PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> {
                 assertThat(flag(statement, "select bool_and(pg_try_advisory_lock(i)) from generate_series(1, 20) i"))
                         .isTrue();
                 statement.execute("select pg_advisory_unlock_all()");
-            }
+                return checks.getCount() == 0 && keeper.holds.size() >= 200;
+            });
 
             assertThat(keeper.holds).hasSizeBetween(200, 320);
             assertThat(three).allMatch(locks -> locks.condition().phase() == Condition.Phase.READY);
@@ -201,18 +189,13 @@ final class TrapsTest {
     }
 
     @Test
-    @Tag("thorough")
     void what_a_node_may_hold_grows_when_others_give_theirs_back() throws Exception {
-        try (PostgresServer small = PostgresServer.builder()
-                        .major(18)
-                        .setting("max_locks_per_transaction", "10")
-                        .setting("max_connections", "20")
-                        .start();
+        try (PostgresServer small = withFewLocks(18, 10);
                 Nodes some = new Nodes(small);
                 Connection other = small.connect("postgres");
                 Statement statement = other.createStatement()) {
             statement.execute("select pg_advisory_lock(i) from generate_series(1, 140) i");
-            PostgresLocks locks = some.openSteady("late");
+            PostgresLocks locks = some.open("late");
             Nodes.awaitReady(locks);
             Keeper keeper = new Keeper();
             for (int i = 0; i < 100; i++) {
@@ -238,7 +221,7 @@ final class TrapsTest {
                 })
                 .namespace(nodes.namespace)
                 .lease(Nodes.LEASE));
-        nodes.start(locks, KEY);
+        nodes.startFirst(locks, KEY);
         Running first = nodes.awaitStart();
         CountDownLatch told = new CountDownLatch(1);
         locks.listen(condition -> condition
@@ -280,7 +263,7 @@ final class TrapsTest {
         CompletableFuture<Singleton> started = new CompletableFuture<>();
         CountDownLatch enough = new CountDownLatch(1);
         Thread user = virtual(() -> {
-            started.complete(nodes.start(nodes.openSteady("trap-virtual"), KEY));
+            started.complete(nodes.start(nodes.open("trap-virtual"), KEY));
             awaitQuietly(enough);
         });
         started.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -326,5 +309,45 @@ final class TrapsTest {
             over = true;
             holds.forEach(Hold::release);
         }
+    }
+
+    /** A standby waits for more keys than it may take at once. Keys that others hold need no room, so it must try all of them. */
+    @ParameterizedTest
+    @ValueSource(ints = {14, 18})
+    void the_last_key_is_taken_over_when_its_holder_leaves_without_a_message(int major) throws Exception {
+        int keys = 100; // half of the table of locks
+        try (PostgresServer small = withFewLocks(major, 10);
+                Nodes some = new Nodes(small);
+                Connection holder = small.connect("postgres");
+                Statement statement = holder.createStatement()) {
+            statement.execute("select pg_advisory_lock(i) from generate_series(1, " + keys + ") i");
+            PostgresLocks standby = some.open("standby");
+            CompletableFuture<Key> granted = new CompletableFuture<>();
+            for (int i = 1; i <= keys; i++) {
+                standby.claim(Key.number(i), new Nobody() {
+                    @Override
+                    public void granted(Hold hold) {
+                        hold.release();
+                        granted.complete(hold.key());
+                    }
+                });
+            }
+            CountDownLatch checks = new CountDownLatch(2); // by then, each new claim has had its first try
+            standby.listenToChecks(check -> checks.countDown());
+            assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+
+            statement.execute("select pg_advisory_unlock(" + keys + ")");
+
+            assertThat(granted).succeedsWithin(Nodes.PATIENCE).isEqualTo(Key.number(keys));
+        }
+    }
+
+    private static PostgresServer withFewLocks(int major, int locksPerConnection) {
+        return PostgresServer.builder()
+                .major(major)
+                .setting("max_locks_per_transaction", Integer.toString(locksPerConnection))
+                .setting("max_connections", "20")
+                .start();
     }
 }

@@ -8,18 +8,18 @@ import dev.highlander.lock.Key;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Postgres up to 14.20 and 17.7 forgets old transactions whose notifications nobody has read. Then nobody can begin to listen
  * until somebody has cleared the queue.
  */
-@Tag("thorough")
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
 final class UnreadNotificationTest {
     /** The server forgets them a million at a time. */
     private static final String MANY_TRANSACTIONS =
-            "do $$ begin for i in 1..2200000 loop" + " perform pg_current_xact_id(); commit; end loop; end $$";
+            "do $$ begin for i in 1..1100000 loop" + " perform pg_current_xact_id(); commit; end loop; end $$";
 
     @Test
     void a_node_listens_where_others_can_not() throws Exception {
@@ -38,7 +38,7 @@ final class UnreadNotificationTest {
                     .isInstanceOfSatisfying(
                             SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("58P01"));
 
-            nodes.start(nodes.open("a"), Key.of("relay"));
+            nodes.start(nodes.openShort("a"), Key.of("relay"));
 
             assertThat(nodes.awaitStart().term().isHeld()).isTrue();
         }

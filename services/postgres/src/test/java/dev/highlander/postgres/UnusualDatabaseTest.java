@@ -44,6 +44,8 @@ final class UnusualDatabaseTest {
                     "default_transaction_deferrable = on",
                     "standard_conforming_strings = off",
                     "array_nulls = off",
+                    "client_min_messages = log",
+                    "log_min_duration_statement = 0",
                     "transform_null_equals = on",
                     "datestyle = 'SQL, DMY'",
                     "idle_in_transaction_session_timeout = '100ms'")) {

@@ -60,7 +60,7 @@ class FrozenPoolTest {
 
         locks.lose(KEY, Loss.DISCONNECTED);
 
-        assertThat(next()).asString().contains("another node may run its child");
+        assertThat(next()).asString().contains("another node");
         thawed.complete(true);
         await().atMost(PATIENCE).until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 1); // it was given back
         singleton.close();

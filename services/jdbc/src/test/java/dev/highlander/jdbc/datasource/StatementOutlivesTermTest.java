@@ -27,11 +27,14 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** An abort only closes the socket, and Postgres once went on with the statement beside the next term. */
+@Execution(ExecutionMode.CONCURRENT)
 class StatementOutlivesTermTest {
     private static final Key KEY = Key.of("accounts");
     private static final Duration PATIENCE = Duration.ofMinutes(2);

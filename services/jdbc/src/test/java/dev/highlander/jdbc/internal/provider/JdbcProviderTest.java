@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.Highlander;
 import dev.highlander.Status;
+import dev.highlander.lock.Bounds;
+import dev.highlander.lock.Bounds.Mishap;
+import dev.highlander.lock.Guarantee;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
+import dev.highlander.spi.Explanation.Stop;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -67,5 +74,20 @@ class JdbcProviderTest {
                             entry.key() + " " + entry.holder().orElseThrow().node())
                     .containsExactly("relay first");
         }
+    }
+
+    /** After a restart of the database, the longest lease that the tables allow decides when the next node starts. */
+    @Test
+    void a_longer_lease_in_the_tables_counts_for_takeover_within() {
+        Bounds bounds = new Bounds(
+                Map.of(Mishap.HANG, Duration.ofMillis(15_500), Mishap.RESTART, Duration.ofSeconds(76)),
+                Optional.of(Duration.ZERO));
+        JdbcExplanation texts = new JdbcExplanation(
+                new Guarantee(true, true, Optional.of(Lease.DEFAULT), bounds),
+                new Stop(Duration.ofSeconds(5), false, false));
+
+        assertThat(texts.tooSlowFor(Duration.ofSeconds(76))).isEmpty();
+        assertThat(texts.tooSlowFor(Duration.ofSeconds(20)))
+                .hasValueSatisfying(why -> assertThat(why).contains("1 min 16 s", "restart", "20 s"));
     }
 }

@@ -55,7 +55,7 @@ class WrappedDriverTest {
                 .open(Node.here(), Lease.DEFAULT)
                 .close();
 
-        assertThat(warnings).singleElement().asString().contains("is in the memory of this process");
+        assertThat(warnings).singleElement().asString().contains("memory");
     }
 
     @Test

@@ -35,8 +35,8 @@ final class AsynchronousCommitTest {
 
     @Test
     void never_confirms_a_heartbeat_or_a_take() throws Exception {
-        try (PostgresServer server = PostgresServer.start(18);
-                Connection connection = DriverManager.getConnection(server.url());
+        PostgresServer server = PostgresServer.shared(18);
+        try (Connection connection = DriverManager.getConnection(server.url(server.newDatabase()));
                 Statement plain = connection.createStatement()) {
             plain.execute("set synchronous_commit = off");
             Tables tables = TablesTest.open(connection);

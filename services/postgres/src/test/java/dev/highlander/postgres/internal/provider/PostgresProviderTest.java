@@ -47,11 +47,11 @@ class PostgresProviderTest {
             LockSettings settings = LockSettings.of(nodes.server.url())
                     .namespace(nodes.namespace)
                     .node(Node.named("first"))
-                    .lease(Nodes.STEADY_LEASE)
+                    .lease(Nodes.LEASE)
                     .set("ledger", "true");
             try (Highlander highlander = Highlander.connect(settings)) {
                 assertThat(highlander.locks()).isInstanceOf(PostgresLocks.class);
-                assertThat(highlander.locks().guarantee().lease()).contains(Nodes.STEADY_LEASE);
+                assertThat(highlander.locks().guarantee().lease()).contains(Nodes.LEASE);
                 highlander.run("relay", term -> new CountDownLatch(1).await());
                 await().atMost(Nodes.PATIENCE)
                         .until(() -> highlander.locks().condition().isReached());

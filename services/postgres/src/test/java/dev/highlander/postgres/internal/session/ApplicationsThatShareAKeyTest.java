@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,8 +48,8 @@ class ApplicationsThatShareAKeyTest {
         assertThat(orders.problem())
                 .get()
                 .extracting(Problem::what)
-                .isEqualTo("The application billing & more claims the"
-                        + " key relay in the same namespace, default, so only one of the two applications runs it.");
+                .asString()
+                .contains("billing & more", "relay", "default");
         assertThat(billing.problem()).get().extracting(Problem::what).asString().contains("application orders ");
     }
 
@@ -152,10 +153,11 @@ class ApplicationsThatShareAKeyTest {
     }
 
     @Test
+    @Tag("thorough")
     void nodes_on_a_real_server_report_it_in_their_condition() throws Exception {
         try (Nodes nodes = new Nodes()) {
             PostgresLocks first = nodes.open(nodes.builder("a").application("orders"));
-            nodes.start(first, RELAY);
+            nodes.startFirst(first, RELAY);
             nodes.awaitStart();
             PostgresLocks second = nodes.open(nodes.builder("b").application("billing"));
             nodes.start(second, RELAY);

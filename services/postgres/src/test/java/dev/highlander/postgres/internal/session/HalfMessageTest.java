@@ -26,9 +26,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What the server says may come in pieces, and the last of them late or never. */
+@Execution(ExecutionMode.CONCURRENT)
 final class HalfMessageTest {
     private final Nodes nodes = new Nodes();
     private SilentProxy proxy;
@@ -86,11 +90,13 @@ final class HalfMessageTest {
 
     /** The driver sets no timeout any more once a message has begun to come. */
     @Test
+    @Tag("thorough")
     void a_notification_whose_rest_never_comes_ends_the_session_and_the_next_one_serves() throws Exception {
         recoversFromHalfANotification(nodes.open(nodes.builder("cut").url(url())));
     }
 
     @Test
+    @Tag("thorough")
     void so_it_does_on_a_connection_of_the_application_s_own() throws Exception {
         recoversFromHalfANotification(nodes.open(PostgresLocks.builder()
                 .connections(() -> DriverManager.getConnection(url()))

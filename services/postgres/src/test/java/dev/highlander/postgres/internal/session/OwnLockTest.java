@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** Rule 4 on real servers: a statement says something of a lock only if its session holds the lock, and keeps it held. */
+@Tag("thorough")
 final class OwnLockTest {
     private static final LockId NUMBER = LockId.of(-5_000_000_000L);
     private static final LockId PAIR = new LockId(-3, 4, true);
@@ -86,7 +87,6 @@ final class OwnLockTest {
     /** Rule 3: the lock is free only when the messages are queued, so they come before the mark of whoever gets it. */
     @ParameterizedTest
     @ValueSource(ints = {14, 18})
-    @Tag("thorough")
     void whoever_gets_what_was_given_back_hears_first_that_it_is_clean(int major) throws Exception {
         List<Connection> sessions = List.of(connect(major), connect(major));
         for (Connection each : sessions) {

@@ -170,9 +170,9 @@ final class PoolLogInTest {
                     PostgresLocks locks = nodes.open(PostgresLocks.builder()
                             .dataSource(pool)
                             .namespace(nodes.namespace)
-                            .lease(mode.equals("session") ? Nodes.LONG_LEASE : Nodes.STEADY_LEASE));
+                            .lease(Nodes.LEASE));
                     if (mode.equals("session")) {
-                        nodes.start(locks, Key.of("relay"));
+                        nodes.startFirst(locks, Key.of("relay"));
                         assertThat(nodes.awaitStart().term().isHeld()).isTrue();
                     } else {
                         assertThat(Nodes.awaitRefusal(locks).code()).isEqualTo("POOLER");

@@ -8,7 +8,6 @@ import dev.highlander.Singleton;
 import dev.highlander.embedded.PgBouncer;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.Nodes.Running;
 import dev.highlander.postgres.PostgresLocks;
@@ -72,9 +71,7 @@ final class PoolersTest {
     }
 
     private Problem problemOf(String url) throws Exception {
-        // With a short lease, a slow second connection is a refusal too: POOLER_UNPROVEN.
-        PostgresLocks.Builder builder = nodes.builder("refused").url(url);
-        return Nodes.awaitRefusal(nodes.open(builder.lease(Nodes.STEADY_LEASE)));
+        return Nodes.awaitRefusal(nodes.open(nodes.builder("refused").url(url)));
     }
 
     /** Forty settles would take longer than a test may: each clean release is heard, through the pooler. */
@@ -83,8 +80,7 @@ final class PoolersTest {
         String url = pooled("session", Map.of());
         Map<String, Singleton> all = new HashMap<>();
         for (String node : List.of("a", "b")) {
-            Lease lease = Lease.of(Duration.ofSeconds(5));
-            all.put(node, nodes.start(nodes.open(nodes.builder(node).url(url).lease(lease)), KEY));
+            all.put(node, nodes.start(nodes.open(nodes.builder(node).url(url)), KEY));
         }
         Set<String> ran = new HashSet<>();
         for (int i = 0; i < 40; i++) {
@@ -97,11 +93,11 @@ final class PoolersTest {
 
     @Test
     void a_node_behind_a_pooler_and_one_without_exclude_each_other() throws Exception {
-        nodes.start(nodes.open(nodes.builder("pooled").url(pooled("session", Map.of()))), KEY);
+        nodes.startFirst(nodes.open(nodes.builder("pooled").url(pooled("session", Map.of()))), KEY);
         Running first = nodes.awaitStart();
         PostgresLocks direct = nodes.open("direct");
         nodes.start(direct, KEY);
-        nodes.start(direct, Key.of("another"));
+        nodes.startFirst(direct, Key.of("another"));
         assertThat(nodes.awaitStart().term().key()).isEqualTo(Key.of("another"));
 
         pooler.close();
@@ -115,7 +111,7 @@ final class PoolersTest {
     void a_node_that_fell_silent_behind_a_pooler_is_dispossessed_too() throws Exception {
         String url = pooled("session", Map.of());
         try (SilentProxy proxy = new SilentProxy(pooler.port())) {
-            nodes.start(
+            nodes.startFirst(
                     nodes.open(nodes.builder("hung").url(url.replace(":" + pooler.port(), ":" + proxy.port()))), KEY);
             Running first = nodes.awaitStart();
             nodes.start(nodes.open("next"), KEY);
@@ -216,7 +212,7 @@ final class PoolersTest {
                     return nodes.server.connect("postgres");
                 })
                 .namespace(nodes.namespace)
-                .lease(Nodes.STEADY_LEASE)));
+                .lease(Nodes.LEASE)));
 
         assertThat(made).hasValue(1);
     }

@@ -17,7 +17,8 @@ final class SlowLogInTest {
         Properties slow = new Properties();
         slow.setProperty("options", "-c post_auth_delay=2");
         try (Nodes nodes = new Nodes()) {
-            Nodes.awaitReady(nodes.open(nodes.builder("a").properties(slow)));
+            Nodes.awaitReady(
+                    nodes.open(nodes.builder("a").lease(Nodes.SHORT_LEASE).properties(slow)));
         }
     }
 

@@ -105,7 +105,7 @@ final class DriverSettingsTest {
             })
     void settings_of_the_driver_that_are_a_matter_of_taste_work(String parameter) throws Exception {
         try (Nodes nodes = new Nodes()) {
-            nodes.start(nodes.open(nodes.builder("a").url(nodes.server.url() + "&" + parameter)), Key.of("relay"));
+            nodes.startFirst(nodes.open(nodes.builder("a").url(nodes.server.url() + "&" + parameter)), Key.of("relay"));
 
             assertThat(nodes.awaitStart().term().isHeld()).isTrue();
         }

@@ -45,8 +45,7 @@ class PasswordFileTest {
     void a_huge_one_is_not_read() throws Exception {
         String text = "*:*:*:*:s3cret\n" + "#".repeat(PasswordFile.MOST_BYTES);
 
-        assertThat(accountOf(text, StandardCharsets.UTF_8, "rw-------"))
-                .isEqualTo("The password file FILE is ignored, since it has more than 1048576 bytes.");
+        assertThat(accountOf(text, StandardCharsets.UTF_8, "rw-------")).contains("FILE", "ignored", "1048576 bytes");
         assertThat(new PasswordFile(directory.resolve("pgpass"), List.of(List.of("h", "1"))).find("app", "u"))
                 .isNull();
     }

@@ -3,23 +3,95 @@ package dev.highlander.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.embedded.LocalServer;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Node;
+import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A replica accepts this user's writes, which its primary never sees. */
+/** A server that is a replica, or that has lost commits, must not let a second copy start. */
+@EnabledOnOs(OS.LINUX)
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
-final class WritableReplicaTest {
+final class FailoverTest {
+    @TempDir
+    private Path directory;
+
+    /**
+     * The disk of a server is restored from a snapshot while nodes run. The table then says that a key is free whose child still
+     * runs, and the server has its old identity. Only its start tells the two apart.
+     */
+    @ParameterizedTest
+    @EnumSource
+    void a_restored_disk_of_mariadb_or_mysql_gives_no_second_copy(Make make) throws Exception {
+        Assumptions.assumeTrue(make.isInstalled(), make.missing());
+        try (MySqlServer server = MySqlServer.start(make)) {
+            restoreUnderNodes(server);
+        }
+    }
+
+    @Test
+    void a_restored_disk_of_postgres_gives_no_second_copy() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18)) {
+            restoreUnderNodes(server);
+        }
+    }
+
+    private void restoreUnderNodes(LocalServer server) throws Exception {
+        Nodes.settled(server.url(server.port()));
+        try (JdbcLocks one = open(server, "one");
+                JdbcLocks two = open(server, "two")) {
+            new Claimed(one, "first").end();
+            new Claimed(two, "second").end();
+            Path snapshot = directory.resolve("snapshot");
+            server.crash();
+            Drill.execute("cp", "-a", server.dataDirectory().toString(), snapshot.toString());
+            server.startAgain();
+            new Claimed(one, "third").end();
+            Claimed holder = new Claimed(one, "relay");
+            Hold hold = holder.await();
+            Claimed next = new Claimed(two, "relay");
+
+            server.crash();
+            Drill.execute("rm", "-rf", server.dataDirectory().toString());
+            Drill.execute(
+                    "cp", "-a", snapshot.toString(), server.dataDirectory().toString());
+            server.startAgain();
+
+            next.await();
+            assertThat(two.time().nanos()).as("the end of the earlier lease").isGreaterThan(hold.deadBy());
+            assertThat(holder.isLost()).isTrue();
+            assertThat(next.await().token()).isGreaterThan(hold.token());
+            holder.end();
+            next.end();
+        }
+    }
+
+    private static JdbcLocks open(LocalServer server, String node) {
+        return JdbcLocks.builder()
+                .url(server.url(server.port()))
+                .node(Node.named(node))
+                .lease(Lease.of(Duration.ofSeconds(8)))
+                .connect();
+    }
+
+    /** A replica accepts this user's writes, which its primary never sees. */
     @ParameterizedTest
     @EnumSource
     void a_server_that_becomes_a_replica_loses_its_keys_until_it_is_promoted(Make make) throws Exception {

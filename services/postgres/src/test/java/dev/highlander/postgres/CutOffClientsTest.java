@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.session.Query;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,10 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Transactions, requests and sessions stayed on the server after their client was cut off or had given up. */
+/** A client that is cut off or gives up leaves nothing on the server, and does not blame the nodes. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("thorough")
-final class LeftOnTheServerTest {
+final class CutOffClientsTest {
     private OwnDatabase database;
     private Namespace namespace;
 
@@ -53,6 +54,7 @@ final class LeftOnTheServerTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_node_that_is_cut_off_while_it_creates_the_ledger_holds_up_nobody() throws Exception {
         database.execute("grant create on schema public to " + database.role);
         try (SilentProxy proxy = new SilentProxy(database.nodes.server.port())) {
@@ -67,6 +69,7 @@ final class LeftOnTheServerTest {
     }
 
     @Test
+    @Tag("thorough")
     void visitors_that_give_up_on_a_locked_table_leave_no_request() throws Exception {
         database.openLedger();
         DatabaseUrl url = database.url();
@@ -93,6 +96,7 @@ final class LeftOnTheServerTest {
     }
 
     @Test
+    @Tag("thorough")
     void the_server_ends_the_session_of_a_visitor_that_is_cut_off_and_keeps_one_that_waits() throws Exception {
         CountDownLatch heard = new CountDownLatch(1);
         PostgresMessages.visit(database.url(), namespace, waiting -> {
@@ -112,5 +116,55 @@ final class LeftOnTheServerTest {
             await().atMost(Nodes.PATIENCE).until(() -> heard.getCount() == 0);
             return true;
         });
+    }
+
+    /** A visitor whose own connection had failed simply got no more answers, and so called healthy nodes silent. */
+    @Test
+    void a_visit_fails_when_the_server_ends_its_session() {
+        String terminate =
+                "select pg_terminate_backend(pid, 60000) from pg_stat_activity where usename = '" + database.role + "'";
+
+        assertThatThrownBy(() -> visit(messages -> {
+                    await().atMost(Nodes.PATIENCE)
+                            .until(() -> database.ask(terminate).isEmpty());
+                    messages.send("anybody there?");
+                    return "nobody has answered";
+                }))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContainingAll("own connection", "CONNECTION_LOST");
+    }
+
+    @Test
+    void an_exception_of_the_visit_is_not_blamed_on_the_connection() {
+        IllegalArgumentException own = new IllegalArgumentException("no such key");
+
+        assertThatThrownBy(() -> visit(messages -> {
+                    throw own;
+                }))
+                .isSameAs(own);
+    }
+
+    @Test
+    void a_visitor_hears_its_own_text_and_a_node_learns_its_role() throws Exception {
+        PostgresLocks locks =
+                database.nodes.open(database.nodes.builder("a").url(database.nodes.server.url(database.name)));
+        Messages node = locks.messages().orElseThrow();
+        CompletableFuture<Optional<String>> sender = new CompletableFuture<>();
+        node.listen(text -> node.sender().thenAccept(sender::complete));
+        Nodes.awaitReady(locks);
+
+        visit(messages -> {
+            CountDownLatch echo = new CountDownLatch(1);
+            messages.listen(text -> echo.countDown());
+            messages.send("hello");
+            assertThat(echo.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(sender).succeedsWithin(Nodes.PATIENCE).isEqualTo(Optional.of("the role " + database.role));
+            assertThat(messages.answerTime()).isEqualTo(node.answerTime()).contains(Duration.ofSeconds(1));
+            return true;
+        });
+    }
+
+    private <T> T visit(PostgresMessages.Visit<T> visit) {
+        return PostgresMessages.visit(database.url(), database.nodes.namespace, visit);
     }
 }

@@ -7,9 +7,11 @@ import dev.highlander.jdbc.internal.connection.UrlConnector;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Notes;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -17,13 +19,16 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes and visitors took a table of notes that they may not read for an empty one, so paused keys ran. */
+/** A user lacks a privilege. Notes that it may not read must not count as empty, because paused keys would run. */
 @Execution(ExecutionMode.CONCURRENT)
-final class DeniedNotesTest {
+final class PrivilegesTest {
     private static final String ID = UUID.randomUUID().toString();
     private static final String GRANT = "grant select on highlander_note to ORDINARY";
 
@@ -57,7 +62,7 @@ final class DeniedNotesTest {
     }
 
     @Test
-    void a_node_takes_no_key_until_it_may_read_them() throws Exception {
+    void a_node_takes_no_key_until_it_may_read_the_notes() throws Exception {
         revoke("all");
         try (JdbcLocks locks = JdbcLocks.connect(ordinary)) {
             listenedTo(locks);
@@ -74,7 +79,7 @@ final class DeniedNotesTest {
     }
 
     @Test
-    void a_node_that_has_read_them_goes_on_and_shows_the_problem_until_a_read_succeeds() throws Exception {
+    void a_node_that_has_read_the_notes_goes_on_and_shows_the_problem_until_a_read_succeeds() throws Exception {
         try (JdbcLocks locks = JdbcLocks.connect(ordinary)) {
             Notes notes = listenedTo(locks);
             new Claimed(locks, "first").end();
@@ -94,7 +99,7 @@ final class DeniedNotesTest {
     }
 
     @Test
-    void a_node_needs_only_select_and_then_cannot_write_them() throws Exception {
+    void a_node_needs_only_select_and_then_cannot_write_notes() throws Exception {
         revoke("insert, update, delete");
         try (JdbcLocks operator = JdbcLocks.connect(administrator);
                 JdbcLocks locks = JdbcLocks.connect(ordinary)) {
@@ -121,7 +126,7 @@ final class DeniedNotesTest {
     }
 
     @Test
-    void a_missing_table_stores_nothing_and_keeps_no_node_from_a_key() throws Exception {
+    void a_missing_table_of_notes_stores_nothing_and_keeps_no_node_from_a_key() throws Exception {
         Administrator.execute(administrator, "drop table highlander_note");
         try (JdbcLocks locks = JdbcLocks.connect(ordinary)) {
             Notes notes = listenedTo(locks);
@@ -133,5 +138,48 @@ final class DeniedNotesTest {
                     .hasCauseInstanceOf(LocksUnavailableException.class);
             assertThat(Nodes.awaitProblem(locks, "TABLES_UNREADABLE").phase()).isEqualTo(Phase.READY);
         }
+    }
+
+    /** A node that may send heartbeats but could take no key says so, even before it wants one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"update on highlander_key", "insert on highlander_key", "delete on highlander_node"})
+    void a_missing_privilege_is_named_at_the_start(String privilege) throws Exception {
+        Administrator.execute(administrator, "revoke " + privilege + " from " + JdbcContract.USER);
+        try (JdbcLocks locks = connect()) {
+            assertThat(Nodes.awaitProblem(locks, "STATEMENT_REFUSED").phase()).isEqualTo(Phase.REFUSED);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_revoked_privilege_is_named_until_it_is_granted_again() throws Exception {
+        try (JdbcLocks locks = connect()) {
+            Nodes.awaitCondition(locks, Condition.ready()::equals);
+
+            Administrator.execute(administrator, "revoke update on highlander_key from " + JdbcContract.USER);
+            assertThat(Nodes.awaitProblem(locks, "STATEMENT_REFUSED").phase()).isEqualTo(Phase.REFUSED);
+
+            Administrator.execute(administrator, "grant update on highlander_key to " + JdbcContract.USER);
+            Nodes.awaitCondition(locks, Condition.ready()::equals);
+        }
+    }
+
+    @Test
+    void a_node_that_may_not_read_messages_takes_keys_and_says_what_it_misses() throws Exception {
+        Administrator.execute(administrator, "revoke all on highlander_message from " + JdbcContract.USER);
+        try (JdbcLocks locks = connect()) {
+            new Claimed(locks, "relay").end();
+
+            assertThat(Nodes.awaitProblem(locks, "TABLES_UNREADABLE").phase()).isEqualTo(Phase.READY);
+        }
+    }
+
+    private JdbcLocks connect() {
+        return JdbcLocks.builder()
+                .url(database)
+                .user(JdbcContract.USER)
+                .password("")
+                .lease(Lease.of(Duration.ofSeconds(8)))
+                .connect();
     }
 }
