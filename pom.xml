@@ -41,7 +41,6 @@
 
   <properties>
     <!-- Tests with the tag "thorough" take long, so they run only with -Pthorough, as in CI. -->
-    <tests.with.tag></tests.with.tag>
     <tests.without.tag>thorough</tests.without.tag>
     <!-- A test that hangs fails by name, with a thread dump. A JVM that still hangs is killed after surefire.timeout seconds. -->
     <test.timeout>10m</test.timeout>
@@ -255,7 +254,6 @@
         <version>${surefire.version}</version>
         <configuration>
           <useModulePath>false</useModulePath>
-          <groups>${tests.with.tag}</groups>
           <excludedGroups>${tests.without.tag}</excludedGroups>
           <!-- No lines for each test class, only the totals. -->
           <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
@@ -268,7 +266,6 @@
         <version>${surefire.version}</version>
         <configuration>
           <useModulePath>false</useModulePath>
-          <groups>${tests.with.tag}</groups>
           <excludedGroups>${tests.without.tag}</excludedGroups>
           <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
           <properties><configurationParameters>${junit.parameters}</configurationParameters></properties>
@@ -360,6 +357,42 @@
         <tests.without.tag></tests.without.tag>
         <highlander.thorough>true</highlander.thorough>
       </properties>
+    </profile>
+
+    <!-- For .ci/run, which has built everything. Tests of other modules use the classes and jars, so nothing may write them anew. -->
+    <profile>
+      <id>built</id>
+      <properties>
+        <exec.skip>true</exec.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <jdeb.skip>true</jdeb.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration><skip>true</skip></configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution><id>default-compile</id><phase>none</phase></execution>
+              <execution><id>default-testCompile</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution><id>default-resources</id><phase>none</phase></execution>
+              <execution><id>default-testResources</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- The profiles from here on change how the tests of published modules run, so they can't be in proof/pom.xml. -->

@@ -46,6 +46,14 @@
       </activation>
       <modules>
         <module>drills</module>
+        <module>compatibility</module>
+      </modules>
+    </profile>
+
+    <!-- Nothing that is published needs these modules, so only CI builds them. -->
+    <profile>
+      <id>thorough</id>
+      <modules>
         <module>demo</module>
         <module>bench</module>
         <module>sample-tests/spring-boot-4</module>
@@ -53,8 +61,16 @@
         <module>sample-tests/web-stacks</module>
         <module>sample-tests/cdi</module>
         <module>sample-tests/lock-service</module>
-        <module>compatibility</module>
         <module>manual</module>
+      </modules>
+    </profile>
+
+    <profile>
+      <id>drills</id>
+      <modules>
+        <module>demo</module>
+        <module>sample-tests/spring-boot-4</module>
+        <module>sample-tests/spring-boot-3</module>
       </modules>
     </profile>
 

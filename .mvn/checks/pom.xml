@@ -116,7 +116,7 @@
         </executions>
       </plugin>
 
-      <!-- "./mvnw spotless:apply" fixes the format. -->
+      <!-- "./mvnw -Pthorough spotless:apply" fixes the format. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -215,15 +215,14 @@
   </build>
 
   <profiles>
-    <!-- The slow checks. This profile runs after "./mvnw verify", so it repeats none of the quick checks. -->
+    <!-- Adds the slow checks. Error Prone sees only the sources that are compiled, so begin with "clean". -->
     <profile>
       <id>thorough</id>
       <properties>
         <errorprone.main>${errorprone.all} ${errorprone.null}</errorprone.main>
-        <errorprone.test>${errorprone.all} -Xep:NullAway:OFF</errorprone.test>
-        <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <mdep.analyze.skip>true</mdep.analyze.skip>
+        <errorprone.test>${errorprone.all} -Xep:NullAway:OFF ${errorprone.test.warnings}</errorprone.test>
+        <!-- The warnings cost most of the time. .ci/full empties this property. -->
+        <errorprone.test.warnings>-XepDisableAllWarnings</errorprone.test.warnings>
       </properties>
       <build>
         <plugins>
@@ -241,35 +240,12 @@
                 <id>duplicate-classes</id>
                 <goals><goal>enforce</goal></goals>
                 <configuration>
-                  <skip>false</skip>
                   <rules>
                     <banDuplicateClasses>
                       <findAllDuplicates>true</findAllDuplicates>
                       <ignoreWhenIdentical>false</ignoreWhenIdentical>
                     </banDuplicateClasses>
                   </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <!-- Error Prone sees only sources that are compiled, so the classes of an earlier build must go. -->
-          <plugin>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>classes</id>
-                <phase>initialize</phase>
-                <goals><goal>clean</goal></goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.directory}</directory>
-                      <includes>
-                        <include>*classes/**/*.class</include>
-                      </includes>
-                    </fileset>
-                  </filesets>
                 </configuration>
               </execution>
             </executions>
@@ -289,6 +265,7 @@
         <enforcer.skip>true</enforcer.skip>
         <mdep.analyze.skip>true</mdep.analyze.skip>
         <errorprone.main>${errorprone.none}</errorprone.main>
+        <errorprone.test>${errorprone.none}</errorprone.test>
       </properties>
     </profile>
   </profiles>

@@ -119,7 +119,8 @@ class LauncherTest {
                 .isEqualTo(
                         "highlander: building from sources; the first time this also downloads Maven and libraries and"
                                 + " takes a few minutes\nnoise\n");
-        assertThat(builds()).containsExactly("-q -Pfast -Dmaven.test.skip=true -pl highlander-cli -am package");
+        assertThat(builds())
+                .containsExactly("-q -Pfast,thorough -Dmaven.test.skip=true -pl highlander-cli -am package");
         assertThat(checkout.resolve("target")).isEmptyDirectory();
     }
 
@@ -170,7 +171,7 @@ class LauncherTest {
         Ended ended = launch("demo", "--fast");
 
         assertThat(ended.out).contains("<-jar><" + checkout.toRealPath().resolve(DEMO) + "><--fast>\n");
-        assertThat(builds()).containsExactly("-q -Pfast -Dmaven.test.skip=true -pl proof/demo -am package");
+        assertThat(builds()).containsExactly("-q -Pfast,thorough -Dmaven.test.skip=true -pl proof/demo -am package");
     }
 
     @Test
