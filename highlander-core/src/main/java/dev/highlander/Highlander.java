@@ -15,6 +15,7 @@ import dev.highlander.internal.singleton.OpenSingletons;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.RestartPolicy;
 import dev.highlander.internal.singleton.RestartPolicy.Intensity;
+import dev.highlander.internal.singleton.SingletonHints;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
 import dev.highlander.internal.singleton.SingletonRunner;
@@ -743,24 +744,17 @@ public final class Highlander implements AutoCloseable {
     }
 
     private OpenSingleton open(Key key, ChildSpec child, Policy policy, Closer closer) {
-        SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
-                key,
-                child,
-                locks,
-                policy,
-                runtime,
-                threads,
-                settings.halt,
+        var hints = new SingletonHints.Settings(
                 settings.address,
                 settings.placement,
+                settings.ofAgent.map(OfAgent::mobility).orElse(Mobility.NONE),
                 settings.storedRequestsOnly,
-                settings.podLabel));
+                settings.podLabel);
+        SingletonRunner runner = runtime.enter(
+                threads -> new SingletonRunner(key, child, locks, policy, runtime, threads, settings.halt, hints));
         OpenSingleton singleton = new OpenSingleton(runner);
         OpenSingletons.add(singleton, settings.closedByShutdownHook ? closer : Closer.SOMEBODY_ELSE);
-        runner.open(
-                singleton,
-                settings.listeners,
-                settings.ofAgent.map(OfAgent::mobility).orElse(Mobility.NONE));
+        runner.open(singleton, settings.listeners);
         return singleton;
     }
 

@@ -72,8 +72,8 @@ public final class NodeRuntime {
         this.time = locks.time();
         this.log = log;
         this.notHeld = notHeld;
-        this.locations = new LocationRunner(locks, () -> List.copyOf(local()));
-        Supplier<List<LocalSingleton>> singletons = () -> List.copyOf(local());
+        this.locations = new LocationRunner(locks, () -> List.copyOf(hints()));
+        Supplier<List<LocalSingleton>> singletons = () -> List.copyOf(hints());
         this.moves = new MoveHandler(locks, singletons);
         this.standstills = new StandstillRunner(locks, singletons);
     }
@@ -123,7 +123,7 @@ public final class NodeRuntime {
                     decisions,
                     executor,
                     time.agenda("highlander-events " + node),
-                    new PlacementRunner(locks, () -> List.copyOf(local()), decisions));
+                    new PlacementRunner(locks, () -> List.copyOf(hints()), decisions));
             threads = shared;
             leap = time.leap();
             steps = time.steps();
@@ -149,7 +149,7 @@ public final class NodeRuntime {
     /** Throws {@link IllegalArgumentException} if the singleton of another key sets a pod label called {@code name}. */
     public void refuseSharedLabel(String name, Key key) {
         for (SingletonRunner other : open()) {
-            if (other.hasLabel(name)
+            if (other.hints().hasLabel(name)
                     && other.state() != State.CLOSED
                     && !other.key().normal().equals(key.normal())) {
                 throw new IllegalArgumentException("The keys " + other.key() + " and " + key
@@ -159,8 +159,8 @@ public final class NodeRuntime {
         }
     }
 
-    private synchronized List<SingletonRunner> local() {
-        return List.copyOf(open);
+    private synchronized List<SingletonHints> hints() {
+        return open.stream().map(SingletonRunner::hints).toList();
     }
 
     synchronized int size() {

@@ -39,7 +39,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     @Override
     public Optional<Term> term() {
-        return runner.term();
+        return runner.term().map(term -> term);
     }
 
     @Override
@@ -99,17 +99,17 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     @Override
     public Optional<Standstill> standstill() {
-        return runner.standstill();
+        return runner.hints().standstill();
     }
 
     @Override
     public Optional<Problem> labelProblem() {
-        return runner.labelProblem();
+        return runner.hints().labelProblem();
     }
 
     @Override
     public boolean isCandidate() {
-        return runner.placement().isCandidate();
+        return runner.hints().placement().isCandidate();
     }
 
     @Override
@@ -158,7 +158,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     @Override
     public void stepDown(Duration standAside) {
         Objects.requireNonNull(standAside, "standAside");
-        runner.stepDown(RestartPolicy.nanosAside(standAside));
+        runner.hints().stepDown(RestartPolicy.nanosAside(standAside));
     }
 
     @Override

@@ -4,8 +4,6 @@ import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.TermTask;
 import dev.highlander.Transition;
-import dev.highlander.internal.placement.Mobility;
-import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.singleton.RestartPolicy.Intensity;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.lock.Bounds;
@@ -70,17 +68,7 @@ final class Rehearsal implements Locks, SingletonListener {
         TermTask body = term -> new CountDownLatch(1).await();
         ChildSpec child = ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
         this.runner = control.enter(threads -> new SingletonRunner(
-                Key.of(NAME),
-                child,
-                this,
-                policy,
-                control,
-                threads,
-                JvmHalt.real(),
-                null,
-                Placement.ANYWHERE,
-                false,
-                null));
+                Key.of(NAME), child, this, policy, control, threads, JvmHalt.real(), SingletonHints.Settings.NONE));
     }
 
     /** Starts the rehearsal on the first call in this JVM. Does nothing on a test's clock. */
@@ -98,7 +86,7 @@ final class Rehearsal implements Locks, SingletonListener {
 
     /** Returns at once. The future completes when the singleton is closed. */
     CompletableFuture<Exit> run() {
-        runner.open(new OpenSingleton(runner), List.of(this), Mobility.NONE);
+        runner.open(new OpenSingleton(runner), List.of(this));
         return runner.ended();
     }
 
@@ -115,7 +103,7 @@ final class Rehearsal implements Locks, SingletonListener {
                 runner.tick();
             }
             case 2 -> present.claimant.lost(present, Loss.DISCONNECTED);
-            case 3 -> runner.stepDown(1);
+            case 3 -> runner.hints().stepDown(1);
             default -> {
                 // Close from another thread, as a shutdown hook does.
                 var unused = time.fork("highlander-rehearsal", new OpenSingleton(runner)::close);

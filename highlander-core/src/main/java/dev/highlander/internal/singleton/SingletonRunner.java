@@ -3,31 +3,18 @@ package dev.highlander.internal.singleton;
 import dev.highlander.Reason;
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
-import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
-import dev.highlander.internal.location.Locatable;
-import dev.highlander.internal.location.ReportedLocation;
-import dev.highlander.internal.placement.Mobility;
-import dev.highlander.internal.placement.Placeable;
-import dev.highlander.internal.placement.Placement;
-import dev.highlander.internal.placement.PlacementMachine;
-import dev.highlander.internal.placement.PlacementRunner;
-import dev.highlander.internal.request.LocalSingleton;
-import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
-import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Loss;
-import dev.highlander.spi.PodLabel;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildInfo;
 import dev.highlander.supervisor.ChildSpec;
@@ -35,7 +22,6 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,17 +41,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The machine and its actions run on the decisions thread of {@link NodeRuntime}, and must not block. Code that
  * might block, such as a child, runs on other threads.
  *
+ * <p>Requests, placement, location and the pod label are in {@link SingletonHints}, because safety does not depend on them.
+ *
  * <p>The supervisor of a wrapped child sees this runner as a {@link Child}.
  */
-public final class SingletonRunner implements Child, LocalSingleton, Locatable, Placeable {
+public final class SingletonRunner implements Child {
     /**
      * The runners that have a child, for {@link #termOf}. Runners on a test's clock are left out, because that clock
      * runs their threads.
      */
     private static final Set<SingletonRunner> WITH_CHILD = ConcurrentHashMap.newKeySet();
-
-    /** A daemon of an agent claims its key after this time, even if it was not dealt. */
-    private static final long LONGEST_OPENING_NANOS = 60_000_000_000L;
 
     private final Key key;
     private final ChildSpec spec;
@@ -73,12 +58,8 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
     private final NodeRuntime runtime;
     private final SingletonMachine machine;
     private final JvmHalt halt;
-    private final @Nullable URI address;
-    private final Placement placement;
-    private final boolean obeysOnlyStored;
-    private final PlacementRunner placements;
     private final SingletonReporter reporter;
-    private final @Nullable LabelKeeper label;
+    private final SingletonHints hints;
     private final Agenda decisions;
     private final ChildExecutor executor;
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
@@ -93,17 +74,10 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
     private boolean closing;
     /** A release that waits for the removal of the label, and all actions since. There is no child meanwhile. */
     private @Nullable List<Action> postponed;
-    /** Whether the child is being stopped so that any other node gets the key. */
-    private boolean gives;
-
-    private volatile Mobility mobility = Mobility.NONE;
-    private volatile boolean isMovedByHand;
 
     private long toldProgressOf = Long.MIN_VALUE;
     private volatile State state = State.STANDBY;
     private volatile long asideUntil = Long.MIN_VALUE;
-    private volatile long makesWayUntil = Long.MIN_VALUE;
-    private volatile boolean opened;
     private volatile @Nullable ChildUnderTerm child;
 
     public SingletonRunner(
@@ -114,86 +88,23 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
             NodeRuntime runtime,
             NodeRuntime.Threads threads,
             JvmHalt halt,
-            @Nullable URI address,
-            Placement placement,
-            boolean obeysOnlyStored,
-            @Nullable PodLabel label) {
+            SingletonHints.Settings settings) {
         this.key = key;
         this.spec = spec;
         this.locks = locks;
         this.runtime = runtime;
         this.machine = new SingletonMachine(policy);
         this.halt = halt;
-        this.address = address;
-        this.placement = placement;
-        this.obeysOnlyStored = obeysOnlyStored;
-        this.placements = threads.placements();
         this.decisions = threads.decisions();
         this.executor = threads.executor();
         this.wake = () -> handle(new Event.Tick());
         this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads.events());
-        this.label = label == null ? null : new LabelKeeper(label, key, locks.time(), threads, reporter);
+        this.hints = new SingletonHints(this, settings, runtime, threads);
     }
 
-    public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners, Mobility first) {
+    public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners) {
         reporter.opened(spec, asUsersSeeIt, listeners);
-        if (label != null) {
-            decisions.execute(label::begin);
-        }
-        opened = true;
-        int betterRanks = placement.rank(locks.node().name());
-        mobility = first == Mobility.OPENS ? Mobility.STAYS : first;
-        if (first == Mobility.OPENS) {
-            decisions.execute(() -> {
-                defer(LONGEST_OPENING_NANOS);
-                mobility = first;
-            });
-        } else if (betterRanks > 0) {
-            // Nodes of a better rank may be starting, too.
-            decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS));
-        }
-        standstillsChanged();
-    }
-
-    @Override
-    public void standstillsChanged() {
-        if (opened) { // otherwise open() calls this later
-            decisions.execute(() -> {
-                handle(new Event.Standstill(mayNotRun()));
-                placements.lookSoon(); // or other nodes might name this one as the next holder
-            });
-        }
-    }
-
-    private boolean mayNotRun() {
-        return !placement.isCandidate() || standstill().isPresent();
-    }
-
-    @Override
-    public void defer(long nanos) {
-        endOpening();
-        handle(new Event.Deferral(Time.plus(locks.time().nanos(), nanos)));
-    }
-
-    private void endOpening() {
-        if (mobility == Mobility.OPENS) {
-            mobility = Mobility.STAYS;
-        }
-    }
-
-    @Override
-    public Mobility mobility() {
-        Mobility given = mobility;
-        if (given != Mobility.BUSY) {
-            return given;
-        }
-        boolean isIdle = state == State.RUNNING && jobs().stream().allMatch(OpenJob::isIdle);
-        return isMovedByHand ? Mobility.STAYS : isIdle ? Mobility.IDLE : Mobility.BUSY;
-    }
-
-    @Override
-    public void movesByHand() {
-        isMovedByHand = true;
+        hints.open();
     }
 
     List<OpenJob> jobs() {
@@ -212,32 +123,11 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
         stop(why, 0);
     }
 
-    @Override
-    public void stepDown(long nanos) {
-        decisions.execute(() -> handle(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
-    }
-
-    @Override
-    public void makeWay(long nanos) {
-        makesWayUntil = Time.plus(locks.time().nanos(), nanos);
-        decisions.execute(() -> {
-            defer(nanos);
-            if (nanos > 0) {
-                handle(new Event.StepDown(locks.time().nanos()));
-            }
-        });
-    }
-
-    private boolean makesWay() {
-        return locks.time().nanos() < makesWayUntil;
-    }
-
     void tick() {
         tell(new Event.Tick());
     }
 
-    @Override
-    public Key key() {
+    Key key() {
         return key;
     }
 
@@ -245,16 +135,10 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
         return locks;
     }
 
-    @Override
-    public Placement placement() {
-        return placement;
-    }
-
     ChildSpec spec() {
         return spec;
     }
 
-    @Override
     public State state() {
         return state;
     }
@@ -275,54 +159,12 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
         return end <= locks.time().nanos() ? Optional.empty() : Optional.of(until(end));
     }
 
-    Optional<Problem> labelProblem() {
-        return label == null ? Optional.empty() : label.problem();
-    }
-
-    /** Whether this singleton sets a pod label called {@code name}. */
-    boolean hasLabel(String name) {
-        return label != null && label.name().equals(name);
-    }
-
-    Optional<Standstill> standstill() {
-        return runtime.standstills().of(key, obeysOnlyStored);
-    }
-
-    @Override
-    public boolean obeysOnlyStored() {
-        return obeysOnlyStored;
-    }
-
-    @Override
-    public Optional<String> hindrance() {
-        if (!placement.isCandidate()) {
-            return Optional.of("It is not a candidate for this key.");
-        }
-        if (makesWay()) {
-            return Optional.of("It makes way for another move. Try again in a moment.");
-        }
-        return standstill()
-                .map(what -> "It obeys this: " + what + ".")
-                .or(() -> standingAside()
-                        .map(time -> "It leaves the key to others after a step-down or a failure. Try again in "
-                                + (time.toSeconds() + 1) + " s."));
-    }
-
-    @Override
-    public Optional<String> trouble() {
-        if (state == State.STUCK) {
-            return Optional.of("it ignores its stop. Restart that node.");
-        }
-        return reporter.recentFailure().or(() -> labelProblem().map(problem -> "its label is wrong. " + problem));
-    }
-
     private Duration until(long end) {
         return Duration.ofNanos(Math.max(0, end - locks.time().nanos()));
     }
 
-    @Override
-    public void report(Runnable logging) {
-        reporter.execute(logging);
+    public SingletonHints hints() {
+        return hints;
     }
 
     SingletonReporter reporter() {
@@ -339,7 +181,11 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
         return stuckAtClose;
     }
 
-    Optional<Term> term() {
+    boolean hasChild() {
+        return child != null;
+    }
+
+    Optional<HeldTerm> term() {
         ChildUnderTerm present = child;
         return present == null ? Optional.empty() : Optional.of(present.term());
     }
@@ -351,46 +197,6 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
         return present != null && state == State.RUNNING && present.term().isHeld()
                 ? present.startedService()
                 : Optional.empty();
-    }
-
-    @Override
-    public @Nullable ReportedLocation location() {
-        State present = state;
-        if (present == State.STANDBY || present == State.CLOSED) {
-            return null;
-        }
-        Optional<HeldTerm> term = Optional.ofNullable(child).map(ChildUnderTerm::term);
-        return ReportedLocation.at(
-                key.normal(),
-                locks.node().name(),
-                present == State.RUNNING,
-                term.flatMap(HeldTerm::address).or(() -> Optional.ofNullable(address)),
-                term.map(each -> OptionalLong.of(each.token())).orElse(OptionalLong.empty()),
-                term.map(HeldTerm::since));
-    }
-
-    @Override
-    public MoveMessage.@Nullable Share share() {
-        return switch (state) {
-            case SETTLING, STARTING, RUNNING, STUCK -> MoveMessage.Share.HAS;
-            case STANDBY ->
-                standingAside().isPresent() || makesWay() || mayNotRun()
-                        ? MoveMessage.Share.LEAVES
-                        : MoveMessage.Share.WAITS;
-            case STOPPING -> MoveMessage.Share.LEAVES;
-            case CLOSED -> null;
-        };
-    }
-
-    @Override
-    public PlacementMachine.Stage stage() {
-        return switch (state) {
-            case SETTLING -> PlacementMachine.Stage.SETTLES;
-            case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
-            case STARTING, RUNNING, STUCK -> PlacementMachine.Stage.RUNS;
-            case STANDBY, CLOSED ->
-                share() == MoveMessage.Share.WAITS ? PlacementMachine.Stage.WAITS : PlacementMachine.Stage.LEAVES;
-        };
     }
 
     public static Optional<Term> termOf(Thread thread) {
@@ -421,7 +227,8 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
         decisions.execute(() -> handle(event));
     }
 
-    private void handle(Event event) {
+    /** Call this on the decisions thread. */
+    void handle(Event event) {
         try {
             ChildUnderTerm present = child;
             long progressedAt =
@@ -472,8 +279,8 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            if (action instanceof Action.Release && label != null && postponed == null) {
-                removeLabelBefore(action, label);
+            if (action instanceof Action.Release && hints.hasLabel() && postponed == null) {
+                removeLabelBefore(action);
             }
             if (postponed != null) {
                 postponed.add(action);
@@ -484,17 +291,15 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
     }
 
     /** Postpones all actions until the label is removed, for a tenth of the lease at most. */
-    private void removeLabelBefore(Action release, LabelKeeper keeper) {
+    private void removeLabelBefore(Action release) {
         try {
             endTerm();
-            keeper.follow(null);
-            if (!keeper.isRemoved()) {
-                List<Action> actions = new ArrayList<>();
-                keeper.awaitRemoval(
-                        locks.guarantee().lease().orElse(Lease.DEFAULT).margin(), () -> {
-                            postponed = null;
-                            actions.forEach(this::tryToPerform);
-                        });
+            List<Action> actions = new ArrayList<>();
+            Runnable resume = () -> {
+                postponed = null;
+                actions.forEach(this::tryToPerform);
+            };
+            if (hints.awaitsRemovalOfLabel(resume)) {
                 postponed = actions;
             }
         } catch (Throwable t) {
@@ -539,9 +344,7 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
         } else if (action instanceof Action.Changed changed) {
             changed(changed);
         } else if (action instanceof Action.Over over) {
-            if (label != null) {
-                label.cancel();
-            }
+            hints.close();
             OpenSingletons.forget(new OpenSingleton(this)); // before any waiter sees the end
             closed.complete(over.exit());
             runtime.leave(this);
@@ -589,7 +392,7 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
                     ? before.term().again()
                     : new HeldTerm(
                             Objects.requireNonNull(tenure.hold), locks.node().name(), locks.time(), runtime.notHeld());
-            term.whenPublished(() -> runtime.locations().changed(this));
+            term.whenPublished(hints::locationChanged);
             next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::tell);
         } catch (Throwable t) {
             tell(new Event.Ended(Exit.notStarted(t)));
@@ -669,10 +472,9 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
 
     private void changed(Action.Changed changed) {
         OptionalLong token = token(changed.to());
-        endOpening();
+        hints.beforeChange(changed);
         if (!changed.to().hasChild()) {
             endTerm();
-            isMovedByHand &= child == null;
             child = null;
             WITH_CHILD.remove(this);
         }
@@ -680,18 +482,7 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
             state = changed.to();
             closed.notifyAll();
         }
-        if (label != null) {
-            label.follow(changed.to() == State.RUNNING ? term().orElse(null) : null);
-        }
-        runtime.locations().changed(this);
-        gives = changed.to() == State.STOPPING
-                && !makesWay()
-                && (changed.reason() == Reason.CLOSED || changed.reason() == Reason.STEPPED_DOWN);
-        if (gives) {
-            placements.lookNext();
-        } else {
-            placements.lookSoon();
-        }
+        hints.afterChange(changed);
         reporter.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());
     }
 
@@ -750,7 +541,7 @@ public final class SingletonRunner implements Child, LocalSingleton, Locatable, 
 
         @Override
         public void startable(Hold startable) {
-            runtime.standstills().whenInformed(() -> tell(startable, new Event.Startable()));
+            hints.whenStandstillsAreKnown(() -> tell(startable, new Event.Startable()));
         }
 
         @Override

@@ -97,6 +97,7 @@ class ExpressionAsTextTest {
             Placement placement = ((OpenSingleton)
                             Highlander.find(singleton.key()).orElseThrow())
                     .runner()
+                    .hints()
                     .placement();
             assertThat(placement.preferred()).containsExactly("a", "b", "web-eu");
             assertThat(placement.avoided()).containsExactly("c", "d");

@@ -1,0 +1,333 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Reason;
+import dev.highlander.Standstill;
+import dev.highlander.State;
+import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.location.Locatable;
+import dev.highlander.internal.location.ReportedLocation;
+import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.placement.Placeable;
+import dev.highlander.internal.placement.Placement;
+import dev.highlander.internal.placement.PlacementMachine;
+import dev.highlander.internal.placement.PlacementRunner;
+import dev.highlander.internal.request.LocalSingleton;
+import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.singleton.SingletonMachine.Action;
+import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.spi.PodLabel;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.net.URI;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects one singleton to the features that safety does not depend on: requests, placement, location and the pod label.
+ *
+ * <p>This class reads the state of its runner, and gives the machine only three events: {@link Event.Standstill}, {@link Event.Deferral}
+ * and {@link Event.StepDown}. None of them grants a key or extends a lease, so a wrong hint never causes a second copy.
+ */
+public final class SingletonHints implements LocalSingleton, Placeable, Locatable {
+    /** A daemon of an agent claims its key after this time, even if it was not dealt. */
+    private static final long LONGEST_OPENING_NANOS = 60_000_000_000L;
+
+    /**
+     * The settings of these features.
+     *
+     * @param address the address to report, unless the term publishes its own
+     * @param mobility {@code NONE}, unless the singleton is a job of an agent
+     */
+    public record Settings(
+            @Nullable URI address,
+            Placement placement,
+            Mobility mobility,
+            boolean obeysOnlyStored,
+            @Nullable PodLabel label) {
+        static final Settings NONE = new Settings(null, Placement.ANYWHERE, Mobility.NONE, false, null);
+    }
+
+    private final SingletonRunner runner;
+    private final Settings settings;
+    private final Locks locks;
+    private final NodeRuntime runtime;
+    private final Agenda decisions;
+    private final PlacementRunner placements;
+    private final @Nullable LabelKeeper label;
+
+    /** Whether the child is being stopped so that any other node gets the key. */
+    private boolean gives;
+
+    private volatile Mobility mobility = Mobility.NONE;
+    private volatile boolean isMovedByHand;
+    private volatile long makesWayUntil = Long.MIN_VALUE;
+    private volatile boolean opened;
+
+    SingletonHints(SingletonRunner runner, Settings settings, NodeRuntime runtime, NodeRuntime.Threads threads) {
+        this.runner = runner;
+        this.settings = settings;
+        this.locks = runner.locks();
+        this.runtime = runtime;
+        this.decisions = threads.decisions();
+        this.placements = threads.placements();
+        PodLabel wanted = settings.label();
+        this.label = wanted == null ? null : new LabelKeeper(wanted, key(), locks.time(), threads, runner.reporter());
+    }
+
+    @Override
+    public Key key() {
+        return runner.key();
+    }
+
+    @Override
+    public State state() {
+        return runner.state();
+    }
+
+    // Calls from the runner.
+
+    /** Gives the machine its first events, after which it claims the key unless it has to leave it to others. */
+    void open() {
+        if (label != null) {
+            decisions.execute(label::begin);
+        }
+        opened = true;
+        int betterRanks = placement().rank(locks.node().name());
+        Mobility first = settings.mobility();
+        mobility = first == Mobility.OPENS ? Mobility.STAYS : first;
+        if (first == Mobility.OPENS) {
+            decisions.execute(() -> {
+                defer(LONGEST_OPENING_NANOS);
+                mobility = first;
+            });
+        } else if (betterRanks > 0) {
+            // Nodes of a better rank may be starting, too.
+            decisions.execute(() -> defer(betterRanks * PlacementMachine.TURN_NANOS));
+        }
+        standstillsChanged();
+    }
+
+    /** Called on the decisions thread, while the runner still shows its old state and child. */
+    void beforeChange(Action.Changed changed) {
+        endOpening();
+        if (!changed.to().hasChild()) {
+            isMovedByHand &= !runner.hasChild();
+        }
+    }
+
+    /** Called on the decisions thread, once the runner shows its new state. */
+    void afterChange(Action.Changed changed) {
+        if (label != null) {
+            label.follow(changed.to() == State.RUNNING ? runner.term().orElse(null) : null);
+        }
+        locationChanged();
+        gives = changed.to() == State.STOPPING
+                && !makesWay()
+                && (changed.reason() == Reason.CLOSED || changed.reason() == Reason.STEPPED_DOWN);
+        if (gives) {
+            placements.lookNext();
+        } else {
+            placements.lookSoon();
+        }
+    }
+
+    void locationChanged() {
+        runtime.locations().changed(this);
+    }
+
+    /** Delays a start until this node has had the chance to learn of drains and pauses. */
+    void whenStandstillsAreKnown(Runnable start) {
+        runtime.standstills().whenInformed(start);
+    }
+
+    void close() {
+        if (label != null) {
+            label.cancel();
+        }
+    }
+
+    // Drains, pauses and moves.
+
+    @Override
+    public void standstillsChanged() {
+        if (opened) { // otherwise open() calls this later
+            decisions.execute(() -> {
+                runner.handle(new Event.Standstill(mayNotRun()));
+                placements.lookSoon(); // or other nodes might name this one as the next holder
+            });
+        }
+    }
+
+    private boolean mayNotRun() {
+        return !placement().isCandidate() || standstill().isPresent();
+    }
+
+    Optional<Standstill> standstill() {
+        return runtime.standstills().of(key(), obeysOnlyStored());
+    }
+
+    @Override
+    public boolean obeysOnlyStored() {
+        return settings.obeysOnlyStored();
+    }
+
+    @Override
+    public void stepDown(long nanos) {
+        decisions.execute(
+                () -> runner.handle(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
+    }
+
+    @Override
+    public void makeWay(long nanos) {
+        makesWayUntil = Time.plus(locks.time().nanos(), nanos);
+        decisions.execute(() -> {
+            defer(nanos);
+            if (nanos > 0) {
+                runner.handle(new Event.StepDown(locks.time().nanos()));
+            }
+        });
+    }
+
+    private boolean makesWay() {
+        return locks.time().nanos() < makesWayUntil;
+    }
+
+    @Override
+    public MoveMessage.@Nullable Share share() {
+        return switch (state()) {
+            case SETTLING, STARTING, RUNNING, STUCK -> MoveMessage.Share.HAS;
+            case STANDBY ->
+                runner.standingAside().isPresent() || makesWay() || mayNotRun()
+                        ? MoveMessage.Share.LEAVES
+                        : MoveMessage.Share.WAITS;
+            case STOPPING -> MoveMessage.Share.LEAVES;
+            case CLOSED -> null;
+        };
+    }
+
+    @Override
+    public Optional<String> hindrance() {
+        if (!placement().isCandidate()) {
+            return Optional.of("It is not a candidate for this key.");
+        }
+        if (makesWay()) {
+            return Optional.of("It makes way for another move. Try again in a moment.");
+        }
+        return standstill()
+                .map(what -> "It obeys this: " + what + ".")
+                .or(() -> runner.standingAside()
+                        .map(time -> "It leaves the key to others after a step-down or a failure. Try again in "
+                                + (time.toSeconds() + 1) + " s."));
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        if (state() == State.STUCK) {
+            return Optional.of("it ignores its stop. Restart that node.");
+        }
+        return runner.reporter()
+                .recentFailure()
+                .or(() -> labelProblem().map(problem -> "its label is wrong. " + problem));
+    }
+
+    @Override
+    public void report(Runnable logging) {
+        runner.reporter().execute(logging);
+    }
+
+    // Placement, and the balance of agents.
+
+    @Override
+    public Placement placement() {
+        return settings.placement();
+    }
+
+    @Override
+    public PlacementMachine.Stage stage() {
+        return switch (state()) {
+            case SETTLING -> PlacementMachine.Stage.SETTLES;
+            case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
+            case STARTING, RUNNING, STUCK -> PlacementMachine.Stage.RUNS;
+            case STANDBY, CLOSED ->
+                share() == MoveMessage.Share.WAITS ? PlacementMachine.Stage.WAITS : PlacementMachine.Stage.LEAVES;
+        };
+    }
+
+    @Override
+    public void defer(long nanos) {
+        endOpening();
+        runner.handle(new Event.Deferral(Time.plus(locks.time().nanos(), nanos)));
+    }
+
+    private void endOpening() {
+        if (mobility == Mobility.OPENS) {
+            mobility = Mobility.STAYS;
+        }
+    }
+
+    @Override
+    public Mobility mobility() {
+        Mobility given = mobility;
+        if (given != Mobility.BUSY) {
+            return given;
+        }
+        boolean isIdle = state() == State.RUNNING && runner.jobs().stream().allMatch(OpenJob::isIdle);
+        return isMovedByHand ? Mobility.STAYS : isIdle ? Mobility.IDLE : Mobility.BUSY;
+    }
+
+    @Override
+    public void movesByHand() {
+        isMovedByHand = true;
+    }
+
+    // Location and the pod label.
+
+    @Override
+    public @Nullable ReportedLocation location() {
+        State present = state();
+        if (present == State.STANDBY || present == State.CLOSED) {
+            return null;
+        }
+        Optional<HeldTerm> term = runner.term();
+        return ReportedLocation.at(
+                key().normal(),
+                locks.node().name(),
+                present == State.RUNNING,
+                term.flatMap(HeldTerm::address).or(() -> Optional.ofNullable(settings.address())),
+                term.map(each -> OptionalLong.of(each.token())).orElse(OptionalLong.empty()),
+                term.map(HeldTerm::since));
+    }
+
+    Optional<Problem> labelProblem() {
+        return label == null ? Optional.empty() : label.problem();
+    }
+
+    /** Whether this singleton sets a pod label called {@code name}. */
+    boolean hasLabel(String name) {
+        return label != null && label.name().equals(name);
+    }
+
+    boolean hasLabel() {
+        return label != null;
+    }
+
+    /**
+     * Takes the label off this pod. Returns false if it is off already. Otherwise {@code then} runs on the decisions thread after the
+     * removal, or after a tenth of the lease if that comes first.
+     */
+    boolean awaitsRemovalOfLabel(Runnable then) {
+        LabelKeeper keeper = Objects.requireNonNull(label);
+        keeper.follow(null);
+        if (keeper.isRemoved()) {
+            return false;
+        }
+        keeper.awaitRemoval(locks.guarantee().lease().orElse(Lease.DEFAULT).margin(), then);
+        return true;
+    }
+}
