@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -18,16 +19,12 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
-import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +48,11 @@ class ArchitectureTest {
     private static final String CHILDREN = "dev.highlander.internal.supervisor";
     private static final String LIFELINE = "dev.highlander.internal.lifeline";
     private static final String TIME = "dev.highlander.time";
+    private static final String JOB = "dev.highlander.internal.job";
+
+    /** The packages above the locks, from the top down. */
+    private static final List<String> FLOORS = List.of(
+            SINGLETON, JOB + ".request", JOB, JOB + ".schedule", JOB + ".record", STATUS, REQUEST, PLACEMENT, LOCATION);
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
@@ -128,14 +130,55 @@ class ArchitectureTest {
     }
 
     @Test
-    void released_signatures_name_no_internal_type() {
-        List<JavaClass> released =
-                CORE.stream().filter(ArchitectureTest::isReleased).toList();
+    void each_floor_knows_only_the_floors_below_it() {
+        for (int i = 1; i < FLOORS.size(); i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(FLOORS.get(i))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(FLOORS.subList(0, i).toArray(String[]::new))
+                    .check(CORE);
+        }
+        noClasses()
+                .that()
+                .resideInAnyPackage(LOCK, LOCK_KIT, FILES, LIFELINE, SHARED, SUPERVISOR, CHILDREN, TIME, THREAD)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(FLOORS.toArray(String[]::new))
+                .check(CORE);
+    }
 
-        assertThat(released).extracting(JavaClass::getName).contains(Highlander.class.getName());
-        assertThat(released)
-                .allSatisfy(
-                        type -> assertThat(namedBy(type)).as(type.getName()).noneMatch(ArchitectureTest::isInternal));
+    @Test
+    void the_code_that_safety_rests_on_knows_neither_placement_nor_requests_nor_labels() {
+        noClasses()
+                .that()
+                .haveNameMatching(SINGLETON + "\\.(Singleton(Machine|Runner)|ChildUnderTerm)(\\$.*)?")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage(LOCATION, PLACEMENT, REQUEST, STATUS).or(nameMatching(".*Label.*")))
+                .check(CORE);
+    }
+
+    @Test
+    void hints_give_the_machine_only_events_that_leave_a_key_to_others() {
+        assertThat(CORE.get(SINGLETON + ".SingletonHints").getConstructorCallsFromSelf().stream()
+                        .map(call -> call.getTargetOwner())
+                        .filter(assignableTo(SINGLETON + ".SingletonMachine$Event"))
+                        .map(JavaClass::getSimpleName))
+                .containsOnly("Standstill", "Deferral", "StepDown");
+    }
+
+    /** Each such call ties a value and its reader into a cycle. These are released, so they have to stay. */
+    @Test
+    void only_six_public_values_call_an_internal_reader() {
+        assertThat(CORE.stream()
+                        .filter(resideInAnyPackage(TOP, TOP + ".job").and(not(belongToAnyOf(Highlander.class))))
+                        .flatMap(type -> type.getAccessesFromSelf().stream())
+                        .filter(call -> resideInAnyPackage(REQUEST, STATUS, JOB + ".request")
+                                .test(call.getTargetOwner()))
+                        .map(call -> call.getOriginOwner().getSimpleName()))
+                .containsOnly("Compliance", "Handover", "JobStatus", "Location", "Standstill", "Status");
     }
 
     @Test
@@ -160,10 +203,10 @@ class ArchitectureTest {
                         CHILDREN,
                         LIFELINE,
                         TOP + ".job",
-                        TOP + ".internal.job",
-                        TOP + ".internal.job.record",
-                        TOP + ".internal.job.request",
-                        TOP + ".internal.job.schedule");
+                        JOB,
+                        JOB + ".record",
+                        JOB + ".request",
+                        JOB + ".schedule");
     }
 
     @Test
@@ -250,30 +293,6 @@ class ArchitectureTest {
                 .should()
                 .beAnnotatedWith(CheckReturnValue.class)
                 .check(CORE);
-    }
-
-    private static boolean isInternal(JavaClass type) {
-        return type.getBaseComponentType().getPackageName().startsWith(TOP + ".internal.");
-    }
-
-    private static boolean isReleased(JavaClass type) {
-        return !isInternal(type)
-                && isVisible(type)
-                && type.getEnclosingClass().map(ArchitectureTest::isReleased).orElse(true);
-    }
-
-    private static boolean isVisible(HasModifiers part) {
-        return !Collections.disjoint(part.getModifiers(), Set.of(JavaModifier.PUBLIC, JavaModifier.PROTECTED));
-    }
-
-    /** The supertypes of {@code type}, and the types in the signatures that its users see. */
-    private static Set<JavaClass> namedBy(JavaClass type) {
-        Set<JavaClass> named = new HashSet<>(type.getAllRawInterfaces());
-        named.addAll(type.getAllRawSuperclasses());
-        type.getMembers().stream()
-                .filter(ArchitectureTest::isVisible)
-                .forEach(member -> named.addAll(member.getAllInvolvedRawTypes()));
-        return named;
     }
 
     /** Types that can't wait, do I/O or read a clock. */
