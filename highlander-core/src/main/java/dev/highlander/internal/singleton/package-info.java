@@ -1,6 +1,26 @@
 /**
  * Runs the singletons of one node: the machine that decides, its runner, the terms and the log.
  *
+ * <p>Safety rests on {@code SingletonMachine} and {@code SingletonRunner}, so read these two first.
+ * {@code SingletonHints} connects a singleton to requests, placement, location and the pod label.
+ *
+ * <p>The singletons of a node share the three threads of {@code NodeRuntime}. The decisions thread runs the machines
+ * and watches deadlines, so it must never block. A second thread starts and stops children, and a third logs and calls
+ * listeners.
+ *
+ * <p>One term goes like this:
+ *
+ * <ol>
+ *   <li>The runner claims the key. The lock service grants a hold, and says when the child may start.
+ *   <li>The machine orders the start. {@code ChildUnderTerm} runs the child, which sees its hold as a {@code HeldTerm}.
+ *   <li>After each event, the runner sets a timer for the next deadline. So the child is stopped before its lease ends,
+ *       even if the lock service is silent.
+ *   <li>The runner releases the hold after the child has ended. If the child has ended by itself, {@code RestartPolicy}
+ *       decides whether it restarts here instead.
+ *   <li>If a child ignores its kill while its key is lost, {@code JvmHalt} ends the JVM, unless the user has chosen
+ *       only a report.
+ * </ol>
+ *
  * <p>Only {@code dev.highlander} may use this package. It can change in any version.
  */
 @NullMarked

@@ -1,6 +1,11 @@
 /**
  * The page and its JSON API, without a web server. A {@link dev.highlander.page.internal.Watch} reads the lock service for all
  * viewers, and {@link dev.highlander.page.internal.Page} answers their requests.
+ *
+ * <p>The watch has one thread, which reads a {@code Source} while there are viewers and for a while afterwards.
+ * {@code Memory} turns the readings into a {@code Picture}, in which {@code Concerns} lists what needs a person.
+ * {@code Page} runs on the threads of the web server, and sends the picture as JSON to the script that {@code Document}
+ * serves.
  */
 @NullMarked
 package dev.highlander.page.internal;

@@ -7,6 +7,19 @@
  *
  * <p>The other classes are messages and their format ({@code ClusterMessage}, {@code Wire…}), questions from outside
  * ({@code Status…}), or parts of a JGroups channel, which {@code Stack} puts together.
+ *
+ * <p>The session has one thread for the protocol, and one that calls claimants and listeners. Messages and views arrive
+ * on threads of JGroups. Joining and leaving block, so they have threads of their own.
+ *
+ * <p>A claim goes like this:
+ *
+ * <ol>
+ *   <li>The {@code Member} sends it to the coordinator, whose {@code Registry} grants the key when it is free.
+ *   <li>The member sends a beat. The child may start only after a quorum has acknowledged it, if a quorum is
+ *       configured.
+ *   <li>Each further such round extends the hold by a lease. In a new view, the coordinator must confirm the hold
+ *       first.
+ * </ol>
  */
 @NullMarked
 package dev.highlander.cluster;

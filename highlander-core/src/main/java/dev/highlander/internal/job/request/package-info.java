@@ -1,5 +1,21 @@
 /**
- * Asks for the history of jobs, or for a run.
+ * Asks for the history of jobs, or for a run outside the schedule. The asker need not be a node. This package has no
+ * threads, so each call blocks until it has its answers or times out.
+ *
+ * <p>{@code History} reads the stored records, and asks the nodes for records that are not stored. {@code KnownJobs}
+ * merges the two.
+ *
+ * <p>A request for a run goes like this:
+ *
+ * <ol>
+ *   <li>{@code RunNow} asks who holds the job's key. The holder answers with a ticket that no other node accepts, so
+ *       the request starts at most one run.
+ *   <li>If records are stored, the asker writes its request there, which proves its right to run the job.
+ *   <li>It repeats the request until the holder's {@code RunNowHandler} answers. {@code RunNowReceipts} puts the answer
+ *       into words.
+ * </ol>
+ *
+ * <p>Only Highlander's own modules may use this package.
  */
 @NullMarked
 package dev.highlander.internal.job.request;

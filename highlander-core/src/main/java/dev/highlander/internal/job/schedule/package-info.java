@@ -1,5 +1,20 @@
 /**
- * Decides when a job runs.
+ * Decides when a job runs. This package has no threads, no I/O and no clock, so simulations can run it as it is. In
+ * production, {@code JobRunner} calls it on the agenda of the jobs, and carries out each {@code JobAction}.
+ *
+ * <p>One {@code JobMachine} serves one job during one term:
+ *
+ * <ol>
+ *   <li>It asks for the job's record. {@code Takeover} decides from that record which ticks have certainly not begun.
+ *   <li>It writes the record at once, so that no write of an earlier term can succeed afterwards.
+ *   <li>When ticks are due, {@code Backlog} decides whether each one waits, is skipped or is missed. If several jobs
+ *       share a key, {@code Turn} says whether this one may begin.
+ *   <li>The machine has the beginning of the run written, and orders the start only after that write.
+ * </ol>
+ *
+ * <p>{@code Cron} parses cron expressions and computes their ticks.
+ *
+ * <p>Only Highlander's own modules may use this package.
  */
 @NullMarked
 package dev.highlander.internal.job.schedule;

@@ -1,6 +1,22 @@
 /**
  * The decisions of a session: the messages, the requests, and the machine that chooses them. No class here has threads, I/O
  * or a clock. Only this module may use this package.
+ *
+ * <p>{@code PostgresProtocol} decides, and {@code PostgresRules} has the rules that safety rests on, numbered as in
+ * {@code proof/spec/README.md}. The session's thread calls the protocol, and executes one {@code Request} at a time.
+ *
+ * <p>One term goes like this:
+ *
+ * <ol>
+ *   <li>{@code TrySchedule} decides when the session tries the key's advisory lock ({@code Request.Try}).
+ *   <li>After the grant, the node waits until the previous holder's lease has certainly ended, because that holder may
+ *       not have noticed its loss. It skips the wait if it has proof of the stop, such as a {@code clean} message in
+ *       {@code LastHeard}.
+ *   <li>The term gets its token ({@code Request.Begin}), and the other nodes are told ({@code Request.Run}). Then the
+ *       child may start.
+ *   <li>Each check ({@code Request.Beat}) confirms that the session still has its locks, and extends the holds.
+ *   <li>After the child has ended, the node sends {@code clean} and gives the lock back ({@code Request.Clean}).
+ * </ol>
  */
 @NullMarked
 package dev.highlander.postgres.internal.protocol;

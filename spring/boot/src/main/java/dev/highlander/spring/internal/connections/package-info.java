@@ -1,6 +1,9 @@
 /**
  * Aborts a singleton's database connections when its key is lost, and warns of pools where that fails. Only Highlander
  * may use this package.
+ *
+ * <p>{@code TermConnections} makes each data source a {@code TermDataSource} for the threads of singletons. Other
+ * threads get their connections unchanged. {@code PoolWaitCheck} gives the warning.
  */
 @NullMarked
 package dev.highlander.spring.internal.connections;

@@ -1,6 +1,19 @@
 /**
  * Finds the beans that are singletons, checks their code, and starts and stops them. Only Highlander may use this
  * package.
+ *
+ * <p>A bean goes this way:
+ *
+ * <ol>
+ *   <li>When Spring creates it, {@code UnguardedCallCheck} refuses it if its work could also run without the key.
+ *   <li>{@code SingletonBeans} finds it, and {@code ChildFactory} turns the bean or its method into a child spec.
+ *   <li>{@code SingletonsLifecycle} opens its singleton after the other beans have started, so that it can use them.
+ *   <li>When the context stops, the singletons stop first.
+ * </ol>
+ *
+ * <p>The first three steps run while Spring starts the context. The bean's own work runs on the threads of its child,
+ * and only while this instance holds the key. Singletons are closed on separate threads. {@code SingletonProblems}
+ * explains mistakes in a definition.
  */
 @NullMarked
 package dev.highlander.spring.internal.singleton;
