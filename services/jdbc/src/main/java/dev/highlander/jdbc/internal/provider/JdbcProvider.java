@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.provider;
 
+import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
@@ -46,6 +47,18 @@ public final class JdbcProvider implements LockServiceProvider {
     @Override
     public Set<String> settings() {
         return Set.of("schema", "not-replicated", "user", "password", Listen.SETTING);
+    }
+
+    /**
+     * Returns a builder with the values of {@link #settings()}, except {@code listen}, which depends on the program. Spring Boot
+     * starts from it too, so a setting means the same with a data source as with a URL.
+     */
+    public static JdbcLocks.Builder builder(ServiceUrl settings) {
+        JdbcLocks.Builder builder = JdbcLocks.builder();
+        settings.get("schema").ifPresent(builder::schema);
+        settings.get("user").ifPresent(builder::user);
+        settings.get("password").ifPresent(builder::password);
+        return settings.isOn("not-replicated") ? builder.notReplicated() : builder;
     }
 
     @Override

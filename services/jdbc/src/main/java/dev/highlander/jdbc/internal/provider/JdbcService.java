@@ -51,7 +51,6 @@ final class JdbcService implements LockService {
     private final Namespace namespace;
     private final String url;
     private final ServiceUrl settings;
-    private final boolean notReplicated;
     private final Listen listen;
     private final Context context;
     private final UrlConnector connector;
@@ -61,7 +60,7 @@ final class JdbcService implements LockService {
         this.namespace = namespace;
         this.url = url;
         this.settings = settings;
-        this.notReplicated = settings.isOn("not-replicated");
+        settings.isOn("not-replicated"); // refuses a wrong value before anything connects
         this.listen = Listen.of(settings, context);
         this.context = context;
         Properties logIn = new Properties();
@@ -78,16 +77,13 @@ final class JdbcService implements LockService {
 
     private Locks open(Node node, Lease lease, Listen listening) {
         warning().ifPresent(context::warn);
-        JdbcLocks.Builder builder = JdbcLocks.builder()
+        return JdbcProvider.builder(settings)
                 .url(url)
                 .namespace(namespace)
                 .node(node)
                 .lease(lease)
-                .listen(listening);
-        settings.get("schema").ifPresent(builder::schema);
-        settings.get("user").ifPresent(builder::user);
-        settings.get("password").ifPresent(builder::password);
-        return (notReplicated ? builder.notReplicated() : builder).connect();
+                .listen(listening)
+                .connect();
     }
 
     /** Warns if other nodes can't see this database, or if Highlander is not tested on it. */

@@ -1,9 +1,11 @@
 package dev.highlander.postgres.internal.provider;
 
 import dev.highlander.lock.LockSettings;
+import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
+import dev.highlander.spi.ServiceUrl;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -45,6 +47,27 @@ public final class PostgresProvider implements LockServiceProvider {
                 "password",
                 "application",
                 Listen.SETTING);
+    }
+
+    /**
+     * Returns a builder with the values of {@link #settings()}, except {@code listen}, which depends on the program. Spring Boot
+     * starts from it too, so a setting means the same with a data source as with a URL.
+     */
+    public static PostgresLocks.Builder builder(ServiceUrl settings) {
+        PostgresLocks.Builder builder = PostgresLocks.builder();
+        if (settings.isOn("ledger")) {
+            settings.get("ledger-schema").ifPresentOrElse(builder::ledger, builder::ledger);
+        }
+        if (settings.isOn("job-records")) {
+            builder.jobRecords();
+        }
+        if (settings.isOn("quiet-heartbeats")) {
+            builder.quietHeartbeats();
+        }
+        settings.get("user").ifPresent(builder::user);
+        settings.get("password").ifPresent(builder::password);
+        settings.get("application").ifPresent(builder::application);
+        return builder;
     }
 
     @Override

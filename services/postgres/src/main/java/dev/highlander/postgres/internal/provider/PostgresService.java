@@ -76,23 +76,14 @@ public record PostgresService(
 
     @Override
     public Locks open(Node node, Lease lease) {
-        PostgresLocks.Builder builder =
-                PostgresLocks.builder().url(url).namespace(namespace).node(node).lease(lease);
-        if (keepsLedger()) {
-            settings.get("ledger-schema").ifPresentOrElse(builder::ledger, builder::ledger);
-        }
-        if (settings.isOn("job-records")) {
-            builder.jobRecords();
-        }
-        if (isQuiet()) {
-            builder.quietHeartbeats();
-        }
-        builder.jobRecordsHint(jobRecordsHint);
-        Optional<String> application = settings.get("application");
-        if (application.isPresent()) {
-            builder.application(application.get());
-        }
-        return builder.listen(listen).connect();
+        return PostgresProvider.builder(settings)
+                .url(url)
+                .namespace(namespace)
+                .node(node)
+                .lease(lease)
+                .listen(listen)
+                .jobRecordsHint(jobRecordsHint)
+                .connect();
     }
 
     @Override

@@ -3,12 +3,11 @@ package dev.highlander.spring.internal.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.spring.HighlanderProperties;
-import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.mock.env.MockEnvironment;
 
 /** The short forms, translated into the settings of a provider. */
 class LockPropertiesTest {
@@ -91,13 +90,15 @@ class LockPropertiesTest {
     }
 
     private static LockProperties of(@Nullable String url, String... properties) {
-        Map<String, String> values = new HashMap<>();
+        MockEnvironment environment = new MockEnvironment().withProperty("spring.application.name", "orders");
+        if (url != null) {
+            environment.setProperty("highlander.url", url);
+        }
         for (String property : properties) {
             String[] parts = property.split("=", 2);
-            values.put("highlander." + parts[0], parts[1]);
+            environment.setProperty("highlander." + parts[0], parts[1]);
         }
-        HighlanderProperties bound = new Binder(new MapConfigurationPropertySource(values))
-                .bindOrCreate("highlander", HighlanderProperties.class);
-        return new LockProperties(bound, url, null, "orders");
+        return new LockProperties(
+                Binder.get(environment).bindOrCreate("highlander", HighlanderProperties.class), environment);
     }
 }

@@ -6,11 +6,18 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.Cluster;
+import dev.highlander.spring.HighlanderProperties.Cluster.Detection;
 import dev.highlander.spring.HighlanderProperties.LockService;
+import dev.highlander.spring.HighlanderProperties.Postgres;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
@@ -23,22 +30,20 @@ final class LockProperties {
 
     private final HighlanderProperties properties;
     private final @Nullable String url;
-    private final @Nullable String schema;
+    private final String schema;
     private final @Nullable String application;
+    private final Binder binder;
 
-    /**
-     * The last three parameters are the values of {@code highlander.url}, {@code highlander.jdbc.schema} and
-     * {@code spring.application.name}.
-     */
-    LockProperties(
-            HighlanderProperties properties,
-            @Nullable String url,
-            @Nullable String schema,
-            @Nullable String application) {
+    /** {@code environment} has the properties that were added after the record {@code properties} was released. */
+    LockProperties(HighlanderProperties properties, Environment environment) {
         this.properties = properties;
-        this.url = url == null ? null : url.strip();
-        this.schema = schema;
-        this.application = application;
+        this.binder = Binder.get(environment);
+        // The binder leaves an unknown placeholder in place. The environment would throw, and quote the URL with its
+        // password.
+        this.url =
+                binder.bind("highlander.url", String.class).map(String::strip).orElse(null);
+        this.schema = environment.getProperty("highlander.jdbc.schema", "").strip();
+        this.application = environment.getProperty("spring.application.name");
     }
 
     /** Whether the properties name a lock service, instead of defaulting to the application's database. */
@@ -107,54 +112,89 @@ final class LockProperties {
         if (kind != null && !providerOf(kind).equals(provider)) {
             throw LockProblems.otherKind(provider, lowerCase(kind));
         }
-        LockSettings settings =
-                LockSettings.of(url().orElseThrow()).namespace(namespace()).node(node());
-        if (provider.equals("file")) { // lock files have no lease
-            return with(settings, "directory", properties.local().directory());
-        }
-        settings = lease().map(settings::lease).orElse(settings);
-        return switch (provider) {
-            case "cluster" -> withCluster(settings);
-            case "jdbc" -> withTables(settings);
-            default -> settings;
-        };
+        return settings(provider, url().orElseThrow());
     }
 
-    /** Leaves out properties with their default value, so that they do not contradict the URL. */
-    private LockSettings withCluster(LockSettings common) {
+    /** Returns the settings for a database that the caller hands to a builder itself. Their URL names no database. */
+    LockSettings ofDatabase(String provider) {
+        return settings(provider, provider + ":");
+    }
+
+    private LockSettings settings(String provider, String where) {
+        LockSettings settings = LockSettings.of(where).namespace(namespace()).node(node());
+        for (var setting : values(provider, where).entrySet()) {
+            Object value = setting.getValue();
+            if (value != null && !value.equals(false)) {
+                settings = settings.set(setting.getKey(), value.toString());
+            }
+        }
+        // Lock files have no lease.
+        return provider.equals("file") ? settings : lease().map(settings::lease).orElse(settings);
+    }
+
+    /**
+     * Says which property gives which setting of {@code provider}. A property with its default value yields null or false, and is
+     * left out, so that it does not contradict the URL.
+     */
+    private Map<String, @Nullable Object> values(String provider, String where) {
+        Postgres postgres = properties.postgres();
         Cluster cluster = properties.cluster();
-        LockSettings settings = common;
-        if (!CLUSTER_WITH_NAME.matcher(common.url()).find()) {
-            settings = settings.set("name", application == null ? "highlander" : application);
+        Map<String, @Nullable Object> values = new HashMap<>();
+        switch (provider) {
+            case "postgres" -> {
+                values.put("user", postgres.username());
+                values.put("password", postgres.password());
+                values.put("application", text(application));
+                values.put("ledger", postgres.ledger());
+                values.put("ledger-schema", text(postgres.ledgerSchema()));
+                values.put("job-records", isOn("highlander.postgres.job-records"));
+                values.put("quiet-heartbeats", isOn("highlander.postgres.quiet-heartbeats"));
+            }
+            case "jdbc" -> {
+                values.put("schema", text(schema));
+                // The log-in of highlander.postgres is sent only to Postgres.
+                if (where.startsWith("tables:jdbc:postgresql:")) {
+                    values.put("user", text(postgres.username()));
+                    values.put("password", secret(postgres.password()));
+                }
+            }
+            case "cluster" -> {
+                values.put("name", StringUtils.hasText(cluster.name()) ? cluster.name() : defaultName(where));
+                values.put("peers", text(String.join(",", cluster.peers())));
+                values.put("bind", text(cluster.bind()));
+                values.put("secret", secret(cluster.secret()));
+                values.put("quorum", cluster.quorum());
+                values.put("insecure", cluster.insecure());
+                values.put(
+                        "detection", cluster.detection() == Detection.NORMAL ? null : lowerCase(cluster.detection()));
+            }
+            case "redis" ->
+                values.put(
+                        "servers",
+                        binder.bind("highlander.redis.servers", String.class).orElse(null));
+            case "file" -> values.put("directory", text(properties.local().directory()));
+            default -> {} // its settings are parameters of its URL
         }
-        settings = with(settings, "name", cluster.name());
-        settings = with(settings, "peers", String.join(",", cluster.peers()));
-        settings = with(settings, "bind", cluster.bind());
-        settings = withSecret(settings, "secret", cluster.secret());
-        settings = with(settings, "quorum", cluster.quorum());
-        settings = cluster.insecure() ? settings.set("insecure", "true") : settings;
-        return cluster.detection() == Cluster.Detection.NORMAL
-                ? settings
-                : settings.set("detection", lowerCase(cluster.detection()));
+        return values;
     }
 
-    /** The log-in of {@code highlander.postgres} is sent only to Postgres. */
-    private LockSettings withTables(LockSettings common) {
-        LockSettings settings = with(common, "schema", schema().orElse(null));
-        if (!common.url().startsWith("tables:jdbc:postgresql:")) {
-            return settings;
-        }
-        settings = with(settings, "user", properties.postgres().username());
-        return withSecret(settings, "password", properties.postgres().password());
+    private @Nullable String defaultName(String clusterUrl) {
+        return CLUSTER_WITH_NAME.matcher(clusterUrl).find()
+                ? null
+                : Objects.requireNonNullElse(application, "highlander");
     }
 
-    private static LockSettings with(LockSettings settings, String name, @Nullable Object value) {
-        return value == null || value.toString().isBlank() ? settings : settings.set(name, value.toString());
+    private boolean isOn(String property) {
+        return binder.bind(property, Boolean.class).orElseGet(() -> false);
+    }
+
+    private static @Nullable String text(@Nullable String value) {
+        return StringUtils.hasText(value) ? value : null;
     }
 
     /** Keeps a blank value, because white space is significant in a secret. */
-    private static LockSettings withSecret(LockSettings settings, String name, @Nullable String value) {
-        return value == null || value.isEmpty() ? settings : settings.set(name, value);
+    private static @Nullable String secret(@Nullable String value) {
+        return StringUtils.hasLength(value) ? value : null;
     }
 
     private static String providerOf(LockService kind) {
@@ -165,16 +205,7 @@ final class LockProperties {
         return String.valueOf(value).toLowerCase(Locale.ROOT);
     }
 
-    Optional<String> schema() {
-        return Optional.ofNullable(schema).map(String::strip).filter(name -> !name.isEmpty());
-    }
-
-    @Nullable
-    String application() {
-        return application;
-    }
-
-    Optional<Lease> lease() {
+    private Optional<Lease> lease() {
         return LockProblems.checked(
                 "highlander.lease",
                 () -> Optional.ofNullable(properties.lease()).map(Lease::of));

@@ -1,6 +1,5 @@
 package dev.highlander.spring.internal.locks;
 
-import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.redis.RedisLocks;
@@ -43,7 +42,6 @@ public final class LocksFactory {
     private final ConfigurableListableBeanFactory beans;
     private final LockProperties lockProperties;
     private final List<ApplicationDatabase> databases;
-    private final boolean jobRecords;
     private final Listen listen;
     private final Binder binder;
 
@@ -55,17 +53,8 @@ public final class LocksFactory {
         this.properties = properties;
         this.beans = beans;
         this.binder = Binder.get(environment);
-        // The binder leaves an unknown placeholder in place. The environment would throw, and quote the URL with its
-        // password.
-        String url = binder.bind("highlander.url", String.class).orElse(null);
-        this.lockProperties = new LockProperties(
-                properties,
-                url,
-                environment.getProperty("highlander.jdbc.schema"),
-                environment.getProperty("spring.application.name"));
+        this.lockProperties = new LockProperties(properties, environment);
         this.databases = databases;
-        this.jobRecords =
-                binder.bind("highlander.postgres.job-records", Boolean.class).orElse(false);
         String where = binder.bind(LISTEN, String.class).orElse("");
         this.listen = where.isBlank() ? Listen.OFF : LockProblems.checked(LISTEN, () -> Listen.parse(where));
     }
@@ -150,9 +139,7 @@ public final class LocksFactory {
         }
     }
 
-    private Locks redis(LockSettings common) {
-        String servers = binder.bind("highlander.redis.servers", String.class).orElse(null);
-        LockSettings settings = servers == null ? common : common.set("servers", servers);
+    private Locks redis(LockSettings settings) {
         return lockProperties.isShortForm()
                 ? new ApplicationRedis(binder).open(settings, beans)
                 : RedisLocks.connect(settings);
@@ -268,13 +255,7 @@ public final class LocksFactory {
             throw LockProblems.missingTables();
         }
         beans.getBean(InitializedDatabase.BEAN);
-        return TablesService.open(
-                source,
-                lockProperties.schema(),
-                lockProperties.lease().orElse(Lease.DEFAULT),
-                lockProperties.namespace(),
-                lockProperties.node(),
-                listen);
+        return TablesService.open(source, lockProperties.ofDatabase("jdbc"), listen);
     }
 
     /** Passes the data source itself to the locks, not its URL, because its log-in may change while the application runs. */
@@ -312,14 +293,6 @@ public final class LocksFactory {
             throw LockProblems.schemaWithoutLedger();
         }
         return new PostgresService(
-                properties.postgres(),
-                jobRecords,
-                binder.bind("highlander.postgres.quiet-heartbeats", Boolean.class)
-                        .orElse(false),
-                listen,
-                lockProperties.application(),
-                lockProperties.lease().orElse(Lease.DEFAULT),
-                lockProperties.namespace(),
-                lockProperties.node());
+                lockProperties.ofDatabase("postgres"), properties.postgres().properties(), listen);
     }
 }

@@ -1,14 +1,16 @@
 package dev.highlander.spring.internal.locks;
 
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
-import dev.highlander.lock.Namespace;
-import dev.highlander.lock.Node;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.postgres.internal.provider.PostgresProvider;
 import dev.highlander.spi.Listen;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.ServiceUrl;
 import dev.highlander.spring.ApplicationDatabase;
-import dev.highlander.spring.HighlanderProperties;
+import java.util.Map;
 import java.util.Properties;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -18,32 +20,14 @@ import org.jspecify.annotations.Nullable;
  * because highlander-postgres may be absent.
  */
 public final class PostgresService {
-    private final HighlanderProperties.Postgres settings;
-    private final boolean jobRecords;
-    private final boolean quietHeartbeats;
+    private final LockSettings settings;
+    private final Map<String, String> driverProperties;
     private final Listen listen;
-    private final @Nullable String application;
-    private final Lease lease;
-    private final Namespace namespace;
-    private final Node node;
 
-    PostgresService(
-            HighlanderProperties.Postgres settings,
-            boolean jobRecords,
-            boolean quietHeartbeats,
-            Listen listen,
-            @Nullable String application,
-            Lease lease,
-            Namespace namespace,
-            Node node) {
+    PostgresService(LockSettings settings, Map<String, String> driverProperties, Listen listen) {
         this.settings = settings;
-        this.jobRecords = jobRecords;
-        this.quietHeartbeats = quietHeartbeats;
+        this.driverProperties = driverProperties;
         this.listen = listen;
-        this.application = application;
-        this.lease = lease;
-        this.namespace = namespace;
-        this.node = node;
     }
 
     /**
@@ -56,12 +40,12 @@ public final class PostgresService {
     }
 
     Locks open(DataSource source) {
-        return open(PostgresLocks.builder().dataSource(source), new Properties());
+        return builder(new Properties()).dataSource(source).connect();
     }
 
     Locks open(ApplicationDatabase database) {
         DatabaseUrl url = DatabaseUrl.parse(database.url());
-        return open(PostgresLocks.builder().url(url), logIn(database, url));
+        return builder(logIn(database, url)).url(url).connect();
     }
 
     private static Properties logIn(ApplicationDatabase database, DatabaseUrl url) {
@@ -73,34 +57,15 @@ public final class PostgresService {
     }
 
     /** Lets the properties {@code highlander.postgres.*} override the application's settings. */
-    private Properties preferred(Properties driver) {
-        driver.putAll(settings.properties());
-        set(driver, "user", settings.username());
-        set(driver, "password", settings.password());
-        return driver;
-    }
-
-    private Locks open(PostgresLocks.Builder where, Properties driver) {
-        PostgresLocks.Builder builder = where.properties(preferred(driver))
-                .lease(lease)
-                .namespace(namespace)
-                .node(node)
+    private PostgresLocks.Builder builder(Properties driver) {
+        driver.putAll(driverProperties);
+        return PostgresProvider.builder(ServiceUrl.ofValues(settings, Context.PLAIN))
+                .properties(driver)
+                .lease(settings.lease().orElse(Lease.DEFAULT))
+                .namespace(settings.namespace())
+                .node(settings.node().orElseThrow())
                 .listen(listen)
                 .jobRecordsHint("Set highlander.postgres.job-records=true.");
-        if (jobRecords) {
-            builder = builder.jobRecords();
-        }
-        if (quietHeartbeats) {
-            builder = builder.quietHeartbeats();
-        }
-        if (application != null && !application.isBlank()) {
-            builder = builder.application(application);
-        }
-        String schema = settings.ledgerSchema();
-        if (settings.ledger()) {
-            builder = schema == null || schema.isBlank() ? builder.ledger() : builder.ledger(schema);
-        }
-        return builder.connect();
     }
 
     private static void set(Properties driver, String name, @Nullable String value) {

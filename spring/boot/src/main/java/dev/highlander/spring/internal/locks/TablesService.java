@@ -1,14 +1,14 @@
 package dev.highlander.spring.internal.locks;
 
-import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.JdbcSchema;
+import dev.highlander.jdbc.internal.provider.JdbcProvider;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
-import dev.highlander.lock.Namespace;
-import dev.highlander.lock.Node;
 import dev.highlander.spi.Listen;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.ServiceUrl;
 import dev.highlander.spring.ApplicationDatabase;
-import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Opens locks in the tables of a data source. A separate class, because highlander-jdbc may be absent. */
@@ -21,14 +21,13 @@ final class TablesService {
                 && !JdbcUrls.kind(server.url()).equals("hsqldb");
     }
 
-    static Locks open(
-            DataSource source, Optional<String> schema, Lease lease, Namespace namespace, Node node, Listen listen) {
-        JdbcLocks.Builder builder = JdbcLocks.builder()
+    static Locks open(DataSource source, LockSettings settings, Listen listen) {
+        return JdbcProvider.builder(ServiceUrl.ofValues(settings, Context.PLAIN))
                 .dataSource(source)
-                .lease(lease)
-                .namespace(namespace)
-                .node(node)
-                .listen(listen);
-        return schema.map(builder::schema).orElse(builder).connect();
+                .lease(settings.lease().orElse(Lease.DEFAULT))
+                .namespace(settings.namespace())
+                .node(settings.node().orElseThrow())
+                .listen(listen)
+                .connect();
     }
 }
