@@ -105,6 +105,7 @@ class ChosenLockServiceTest {
             --local --jdbc-schema=s                              | --jdbc is not given
             --local --drivers=/e                                 | --jdbc is not given
             --local --quorum=2                                   | --cluster is not given
+            --jdbc=jdbc:postgresql://b/y --synchronous-heartbeats | --synchronous-heartbeats has no meaning
             local=true ledger=true                               | --ledger has no meaning
             local=true HIGHLANDER_QUIET_HEARTBEATS=true          | --quiet-heartbeats has no meaning
             """)
@@ -115,6 +116,10 @@ class ChosenLockServiceTest {
     }
 
     private Place place(String given) throws IOException {
+        return place(given, folder);
+    }
+
+    static Place place(String given, Path folder) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("explain"));
         Map<String, String> environment = new HashMap<>(Map.of("PGPASSWORD", "none"));
         List<String> lines = new ArrayList<>();

@@ -307,4 +307,14 @@ class ExplainTest {
             server.dropDatabase(database);
         }
     }
+
+    @Test
+    void synchronous_heartbeats_are_not_announced_and_need_a_server_that_waits_for_a_standby() {
+        assertThat(run("--synchronous-heartbeats")).isZero();
+        assertThat(out()).contains("the next one: 27 s", "synchronous standbys").doesNotContain("announce");
+
+        environment.put("DATABASE_URL", PostgresServer.shared(18).libpqUrl("postgres"));
+        assertThat(run("--synchronous-heartbeats", "--connect")).isEqualTo(78);
+        assertThat(err()).contains("[NOT_SYNCHRONOUS]");
+    }
 }

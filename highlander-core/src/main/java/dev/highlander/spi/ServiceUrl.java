@@ -55,7 +55,14 @@ public final class ServiceUrl {
      */
     public static ServiceUrl ofValues(LockSettings settings, Context context) {
         for (String name : List.of(
-                "namespace", "lease", "ledger", "job-records", "quiet-heartbeats", "not-replicated", "listen")) {
+                "namespace",
+                "lease",
+                "ledger",
+                "job-records",
+                "quiet-heartbeats",
+                "synchronous-heartbeats",
+                "not-replicated",
+                "listen")) {
             if (settings.url().contains("?" + name + "=") || settings.url().contains("&" + name + "=")) {
                 context.warn("The parameter " + name + " has no effect in this URL, which is for the database's driver."
                         + " Give it beside the URL: in LockSettings, as a property of Spring Boot, or as --" + name

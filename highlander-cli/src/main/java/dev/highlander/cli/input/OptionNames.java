@@ -73,6 +73,7 @@ public final class OptionNames {
             "stop-within",
             "stored-requests-only",
             "succeeded-within",
+            "synchronous-heartbeats",
             "takeover-within",
             "time-limit",
             "to",

@@ -29,6 +29,7 @@ record Unwrapped(String script, Map<String, String> options, boolean isWhole) {
             "quiet-heartbeats",
             "quiet",
             "stored-requests-only",
+            "synchronous-heartbeats",
             "verbose");
 
     /** The options that a job has as keys. */

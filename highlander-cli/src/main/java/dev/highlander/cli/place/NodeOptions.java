@@ -55,6 +55,14 @@ public final class NodeOptions {
     private boolean quietHeartbeats;
 
     @Option(
+            names = "--synchronous-heartbeats",
+            order = 22,
+            description =
+                    "On Postgres, let each check wait for the server's synchronous standbys, so that a primary that"
+                            + " is cut off from them keeps no holder. Nothing runs while they are unavailable.")
+    private boolean synchronousHeartbeats;
+
+    @Option(
             names = "--connect-timeout",
             paramLabel = "TIME",
             order = 23,
@@ -100,12 +108,15 @@ public final class NodeOptions {
         return quietHeartbeats;
     }
 
+    boolean synchronousHeartbeats() {
+        return synchronousHeartbeats;
+    }
+
     public boolean keepsLedger() {
         return ledger.kept();
     }
 
-    /** The time limit for the first connection. Zero means no limit. */
-    /** A peer that finds nobody waits for up to 30 s before it is connected. */
+    /** The time limit for the first connection. Zero means no limit. A peer that finds nobody waits for up to 30 s before it is connected. */
     public Duration connectTimeout(Place place) {
         return connectTimeout != null ? connectTimeout : Duration.ofSeconds(place.isPeerToPeer() ? 60 : 30);
     }

@@ -193,17 +193,18 @@ public final class PlaceOptions implements Settings.Aware {
      * unless the option that chose the lock service has higher precedence.
      */
     public void refuseLedger(NodeOptions how) {
-        if (how.keepsLedger() && !is("postgres") && !settings.outranks(chosen(), "ledger")) {
-            throw FailedException.usage(
-                    "--ledger has no meaning with " + shown() + ": the ledger is a table of --postgres. Leave it out.");
+        if (!is("postgres")) {
+            refuseIf(how.keepsLedger(), "ledger", "the ledger is a table of --postgres");
+            refuseIf(how.quietHeartbeats(), "quiet-heartbeats", "only --postgres announces heartbeats");
+            refuseIf(how.synchronousHeartbeats(), "synchronous-heartbeats", "it is a setting of --postgres");
         }
-        if (how.quietHeartbeats() && !is("postgres") && !settings.outranks(chosen(), "quiet-heartbeats")) {
-            throw FailedException.usage("--quiet-heartbeats has no meaning with " + shown()
-                    + ": only --postgres announces heartbeats. Leave it out.");
-        }
-        if (how.asksForJobRecords() && is("cluster") && !settings.outranks(chosen(), "job-records")) {
+        refuseIf(how.asksForJobRecords() && is("cluster"), "job-records", "a peer cluster stores nothing");
+    }
+
+    private void refuseIf(boolean isOn, String option, String why) {
+        if (isOn && !settings.outranks(chosen(), option)) {
             throw FailedException.usage(
-                    "--job-records has no meaning with " + shown() + ": a peer cluster stores nothing. Leave it out.");
+                    "--" + option + " has no meaning with " + shown() + ": " + why + ". Leave it out.");
         }
     }
 
@@ -292,6 +293,7 @@ public final class PlaceOptions implements Settings.Aware {
             return given;
         }
         LockSettings all = how.quietHeartbeats() ? given.set("quiet-heartbeats", "true") : given;
+        all = how.synchronousHeartbeats() ? all.set("synchronous-heartbeats", "true") : all;
         return how.ledger().addTo(how.asksForJobRecords() ? all.set("job-records", "true") : all);
     }
 

@@ -6,6 +6,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.postgres.PostgresBounds;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.spi.Explanation;
+import dev.highlander.spi.ServiceUrl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,16 +35,17 @@ final class PostgresExplanation extends Explanation {
 
     private final PostgresBounds bounds;
     private final boolean ledger;
+    private final boolean synchronous;
     private final boolean quiet;
     /** Whether the ledger was asked for the longest lease of all nodes. */
     private final boolean asked;
 
-    PostgresExplanation(
-            PostgresBounds bounds, Guarantee guarantee, Stop stop, boolean ledger, boolean quiet, boolean asked) {
+    PostgresExplanation(PostgresBounds bounds, Guarantee guarantee, Stop stop, ServiceUrl settings, boolean asked) {
         super(guarantee, stop);
         this.bounds = bounds;
-        this.ledger = ledger;
-        this.quiet = quiet;
+        this.ledger = settings.isOn("ledger");
+        this.synchronous = settings.isOn("synchronous-heartbeats");
+        this.quiet = settings.isOn("quiet-heartbeats") || synchronous;
         this.asked = asked;
     }
 
@@ -126,6 +128,9 @@ final class PostgresExplanation extends Explanation {
 
     @Override
     public List<String> costs() {
+        String unannounced = synchronous
+                ? "A flush of the log on the primary and its synchronous standbys with each check. Nothing runs while they are unavailable."
+                : "No notification with a check, because heartbeats are quiet.";
         return List.of(
                 bounds.connections() + " connection for each 'highlander run'.",
                 String.format(
@@ -133,7 +138,7 @@ final class PostgresExplanation extends Explanation {
                         "%.1f statements a second of the node that runs it, %.1f of one that stands by, when idle.",
                         bounds.statementsPerSecondRunning(),
                         bounds.statementsPerSecondStandingBy()),
-                quiet ? "No notification with a check, because heartbeats are quiet." : ANNOUNCED);
+                quiet ? unannounced : ANNOUNCED);
     }
 
     @Override

@@ -43,6 +43,7 @@ public final class PostgresProvider implements LockServiceProvider {
                 "ledger-schema",
                 "job-records",
                 "quiet-heartbeats",
+                "synchronous-heartbeats",
                 "user",
                 "password",
                 "application",
@@ -63,6 +64,9 @@ public final class PostgresProvider implements LockServiceProvider {
         }
         if (settings.isOn("quiet-heartbeats")) {
             builder.quietHeartbeats();
+        }
+        if (settings.isOn("synchronous-heartbeats")) {
+            builder.synchronousHeartbeats();
         }
         settings.get("user").ifPresent(builder::user);
         settings.get("password").ifPresent(builder::password);

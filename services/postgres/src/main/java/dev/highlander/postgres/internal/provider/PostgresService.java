@@ -70,10 +70,6 @@ public record PostgresService(
         return settings.isOn("ledger");
     }
 
-    private boolean isQuiet() {
-        return settings.isOn("quiet-heartbeats");
-    }
-
     @Override
     public Locks open(Node node, Lease lease) {
         return PostgresProvider.builder(settings)
@@ -94,9 +90,8 @@ public record PostgresService(
     @Override
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
         return connected.orElse(null) instanceof PostgresLocks locks
-                ? new PostgresExplanation(locks.bounds(), locks.guarantee(), stop, keepsLedger(), isQuiet(), true)
-                : new PostgresExplanation(
-                        new PostgresBounds(lease), guarantee(lease), stop, keepsLedger(), isQuiet(), false);
+                ? new PostgresExplanation(locks.bounds(), locks.guarantee(), stop, settings, true)
+                : new PostgresExplanation(new PostgresBounds(lease), guarantee(lease), stop, settings, false);
     }
 
     @Override

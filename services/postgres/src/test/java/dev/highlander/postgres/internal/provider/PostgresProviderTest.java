@@ -103,4 +103,15 @@ class PostgresProviderTest {
                         LockSettings.of("postgres://app@127.0.0.1/app").set("ledger-schema", "ops")))
                 .withMessageContaining("no ledger is kept");
     }
+
+    @Test
+    void synchronous_heartbeats_need_a_server_that_waits_for_a_standby() throws Exception {
+        try (Nodes nodes = new Nodes();
+                Highlander highlander = Highlander.connect(LockSettings.of(nodes.server.url())
+                        .namespace(nodes.namespace)
+                        .set("synchronous-heartbeats", "true"))) {
+            assertThat(Nodes.awaitRefusal((PostgresLocks) highlander.locks()).code())
+                    .isEqualTo("NOT_SYNCHRONOUS");
+        }
+    }
 }

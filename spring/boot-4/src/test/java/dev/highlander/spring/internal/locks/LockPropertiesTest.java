@@ -2,8 +2,12 @@ package dev.highlander.spring.internal.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.LockServices;
 import dev.highlander.spring.HighlanderProperties;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -81,6 +85,33 @@ class LockPropertiesTest {
                         .values())
                 .isEqualTo(Map.of("user", "anna", "password", "secret"));
         assertThat(of("jdbc:mysql://db/books", logIn).settings("jdbc").values()).isEmpty();
+    }
+
+    /**
+     * The URL of a database takes no settings, so each needs a property. {@code highlander.listen} is the same for all lock services.
+     * For {@code not-replicated}, the guide asks for a bean of the type {@code Locks}.
+     */
+    @Test
+    void each_setting_of_a_database_has_a_property() {
+        assertThat(withoutProperty("postgres", "postgres://db/books")).containsExactly("listen");
+        assertThat(withoutProperty("jdbc", "tables:jdbc:postgresql://db/books"))
+                .containsExactly("listen", "not-replicated");
+    }
+
+    private static Set<String> withoutProperty(String provider, String url) {
+        Set<String> listed = LockServices.of(Context.PLAIN).provider(url).settings();
+        Set<String> missing = new TreeSet<>();
+        for (String name : listed) {
+            Map<String, String> values = of(
+                            url, "postgres.username=anna", "postgres.password=secret", provider + "." + name + "=true")
+                    .settings(provider)
+                    .values();
+            assertThat(listed).containsAll(values.keySet());
+            if (!values.containsKey(name)) {
+                missing.add(name);
+            }
+        }
+        return missing;
     }
 
     @Test

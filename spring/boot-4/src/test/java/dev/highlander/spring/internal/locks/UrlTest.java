@@ -7,11 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.Log;
 import dev.highlander.spring.Ran;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -156,6 +158,28 @@ class UrlTest {
                         assertThat(row.getInt(1)).isEqualTo(spareLocks);
                     }
                 });
+    }
+
+    @Test
+    void synchronous_heartbeats_need_a_server_that_waits_for_a_standby() {
+        PostgresServer server = PostgresServer.shared(18);
+
+        application(server.url(server.newDatabase()), "highlander.postgres.synchronous-heartbeats=true")
+                .run(context -> await().atMost(Duration.ofMinutes(2))
+                        .untilAsserted(() -> assertThat(
+                                        context.getBean(Locks.class).condition().problem())
+                                .map(Condition.Problem::code)
+                                .contains("NOT_SYNCHRONOUS")));
+    }
+
+    @Test
+    void tables_warn_that_they_have_no_synchronous_heartbeats() {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            application("jdbc:h2:mem:synchronous", "highlander.postgres.synchronous-heartbeats=true")
+                    .run(context -> context.getBean(Locks.class));
+
+            assertThat(log.all()).anyMatch(line -> line.contains("synchronous-heartbeats has no effect"));
+        }
     }
 
     @Test

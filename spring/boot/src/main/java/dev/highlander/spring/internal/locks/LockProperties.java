@@ -25,6 +25,8 @@ import org.springframework.util.StringUtils;
  * opens nothing. It is not a record, so that {@code toString()} shows no secret.
  */
 final class LockProperties {
+    static final String SYNCHRONOUS = "highlander.postgres.synchronous-heartbeats";
+
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]+}");
     private static final Pattern CLUSTER_WITH_NAME = Pattern.compile("^[^:]*:/*[^/?]|[?&]name=");
 
@@ -149,6 +151,7 @@ final class LockProperties {
                 values.put("ledger-schema", text(postgres.ledgerSchema()));
                 values.put("job-records", isOn("highlander.postgres.job-records"));
                 values.put("quiet-heartbeats", isOn("highlander.postgres.quiet-heartbeats"));
+                values.put("synchronous-heartbeats", isOn(SYNCHRONOUS));
             }
             case "jdbc" -> {
                 values.put("schema", text(schema));
@@ -184,7 +187,7 @@ final class LockProperties {
                 : Objects.requireNonNullElse(application, "highlander");
     }
 
-    private boolean isOn(String property) {
+    boolean isOn(String property) {
         return binder.bind(property, Boolean.class).orElseGet(() -> false);
     }
 

@@ -118,6 +118,7 @@ public final class LocksFactory {
             return postgres(lockProperties.origin(), true, new ApplicationDatabase(url, null, null));
         }
         if (provider.name().equals("jdbc")) {
+            warnIfSynchronous();
             InitializedDatabase.await(beans); // the URL may be that of the application's database
         }
         if (listen.isOn() && provider.settings().contains(Listen.SETTING)) {
@@ -254,8 +255,19 @@ public final class LocksFactory {
         if (!TABLES) {
             throw LockProblems.missingTables();
         }
+        warnIfSynchronous();
         beans.getBean(InitializedDatabase.BEAN);
         return TablesService.open(source, lockProperties.ofDatabase("jdbc"), listen);
+    }
+
+    /** Tables may be in Postgres too, so a user could rely on this safety setting there. */
+    private void warnIfSynchronous() {
+        if (lockProperties.isOn(LockProperties.SYNCHRONOUS)) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} has no effect, because the keys are in tables and not in advisory locks. Remove it.",
+                    LockProperties.SYNCHRONOUS);
+        }
     }
 
     /** Passes the data source itself to the locks, not its URL, because its log-in may change while the application runs. */
