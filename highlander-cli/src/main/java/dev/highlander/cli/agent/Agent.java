@@ -9,6 +9,7 @@ import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.Listing;
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -40,7 +41,7 @@ public final class Agent {
     private final Highlander highlander;
     private final Account account;
     private final Publisher publisher;
-    private final ExecutorService stoppers = Executors.newCachedThreadPool(Threads.named("highlander-stop"));
+    private final ExecutorService stoppers = Executors.newCachedThreadPool(Daemons.factory("highlander-stop"));
 
     // Guarded by this.
     private final Map<Key, Slot> slots = new LinkedHashMap<>();

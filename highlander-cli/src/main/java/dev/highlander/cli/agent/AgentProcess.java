@@ -19,6 +19,7 @@ import dev.highlander.cli.run.ServiceManager;
 import dev.highlander.cli.run.Signals;
 import dev.highlander.cli.run.StatusServer;
 import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -41,7 +42,7 @@ public final class AgentProcess {
     private final Account account;
     private final Agent.Parts parts;
     private final OutputFolder outputs;
-    private final ExecutorService reloads = Executors.newSingleThreadExecutor(Threads.named("highlander-reload"));
+    private final ExecutorService reloads = Executors.newSingleThreadExecutor(Daemons.factory("highlander-reload"));
     /** Completes with the exit status. */
     private final CompletableFuture<Integer> ends = new CompletableFuture<>();
 

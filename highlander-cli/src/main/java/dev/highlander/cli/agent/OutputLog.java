@@ -1,6 +1,7 @@
 package dev.highlander.cli.agent;
 
 import dev.highlander.cli.log.LogFormat;
+import dev.highlander.internal.thread.Daemons;
 import java.io.PrintStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -18,7 +19,7 @@ public final class OutputLog {
     private final LogFormat format;
     private final AtomicInteger waitingChars = new AtomicInteger();
     private final AtomicLong dropped = new AtomicLong();
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(Threads.named("highlander-output"));
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.factory("highlander-output"));
 
     public OutputLog(PrintStream out, LogFormat format) {
         this.out = out;

@@ -1,5 +1,6 @@
 package dev.highlander.cli.agent;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spi.OutputStore;
@@ -37,7 +38,7 @@ final class OutputWriter {
     private final BooleanSupplier isReachable;
     private final Consumer<Optional<String>> news;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Threads.named("highlander-keep-output"));
+            Executors.newSingleThreadScheduledExecutor(Daemons.factory("highlander-keep-output"));
 
     // Guarded by this.
     /** The output that each key should get; empty to remove it. */

@@ -1,5 +1,6 @@
 package dev.highlander.cli.agent;
 
+import dev.highlander.internal.thread.Daemons;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -31,7 +32,7 @@ final class Pings {
 
     private static ExecutorService threads() {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                16, 16, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.named("highlander-ping"));
+                16, 16, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.factory("highlander-ping"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

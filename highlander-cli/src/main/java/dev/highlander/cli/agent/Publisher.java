@@ -3,6 +3,7 @@ package dev.highlander.cli.agent;
 import dev.highlander.cli.report.Listing;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.util.List;
@@ -31,7 +32,7 @@ final class Publisher {
     private final Runnable renewTerms;
     /** Has two threads, so that a slow store does not delay the listing. */
     private final ScheduledExecutorService work =
-            Executors.newScheduledThreadPool(2, Threads.named("highlander-publish"));
+            Executors.newScheduledThreadPool(2, Daemons.factory("highlander-publish"));
 
     private final AtomicBoolean isListingDue = new AtomicBoolean();
     private final AtomicBoolean isMarkingDue = new AtomicBoolean();

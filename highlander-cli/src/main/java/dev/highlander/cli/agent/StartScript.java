@@ -1,6 +1,7 @@
 package dev.highlander.cli.agent;
 
 import dev.highlander.cli.run.Surroundings;
+import dev.highlander.internal.thread.Daemons;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,9 +50,7 @@ final class StartScript implements Surroundings.Handover {
     @Override
     public void to(Process shell, Map<String, String> given) {
         byte[] script = text(given).getBytes(StandardCharsets.UTF_8);
-        Threads.named("highlander-variables")
-                .newThread(() -> send(script, shell))
-                .start();
+        Daemons.thread("highlander-variables", () -> send(script, shell)).start();
     }
 
     /** The braces make the shell read the whole script first, so it runs nothing if the script is cut short. */

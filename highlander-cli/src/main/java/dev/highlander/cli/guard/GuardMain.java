@@ -4,6 +4,7 @@ import dev.highlander.cli.guard.GuardMachine.Action;
 import dev.highlander.internal.lifeline.Lifeline;
 import dev.highlander.internal.lifeline.ListenAddress;
 import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.thread.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -76,9 +77,7 @@ public final class GuardMain {
     }
 
     private static void thread(String what, Runnable work) {
-        Thread thread = new Thread(work, "highlander-guard-" + what);
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.thread("highlander-guard-" + what, work).start();
     }
 
     private Lifeline listen(String order) throws IOException {

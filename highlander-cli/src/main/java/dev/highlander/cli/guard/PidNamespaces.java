@@ -1,6 +1,7 @@
 package dev.highlander.cli.guard;
 
 import dev.highlander.cli.run.Program;
+import dev.highlander.internal.thread.Daemons;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -36,11 +37,8 @@ final class PidNamespaces implements Enclosures {
     private static final String FIRST = "exec 3>&2 2>/dev/null; (exec \"$@\" 2>&3 3>&-); exit $?";
 
     /** A thread that never ends, because a namespace is killed when the thread that started it ends. */
-    private static final ExecutorService STARTER = Executors.newSingleThreadExecutor(work -> {
-        Thread thread = new Thread(work, "highlander-starter");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final ExecutorService STARTER =
+            Executors.newSingleThreadExecutor(Daemons.factory("highlander-starter"));
 
     private final List<String> prefix;
     private final boolean root;

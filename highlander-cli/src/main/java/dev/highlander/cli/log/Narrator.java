@@ -1,5 +1,6 @@
 package dev.highlander.cli.log;
 
+import dev.highlander.internal.thread.Daemons;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -60,13 +61,7 @@ public final class Narrator implements AutoCloseable {
 
     private static ScheduledThreadPoolExecutor newThread() {
         ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-                1,
-                work -> {
-                    Thread made = new Thread(work, "highlander-narrator");
-                    made.setDaemon(true);
-                    return made;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
+                1, Daemons.factory("highlander-narrator"), new ThreadPoolExecutor.DiscardPolicy());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
         thread.setRemoveOnCancelPolicy(true);

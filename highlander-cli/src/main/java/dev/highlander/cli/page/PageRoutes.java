@@ -40,12 +40,7 @@ final class PageRoutes implements StatusServer.Routes {
 
     /** Has no queue: a request that waited could take effect long after its sender has given up. */
     private final Executor workers = new ThreadPoolExecutor(
-            0,
-            MOST_AT_ONCE,
-            1,
-            TimeUnit.MINUTES,
-            new SynchronousQueue<>(),
-            work -> Daemons.thread("highlander-page-request", work));
+            0, MOST_AT_ONCE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), Daemons.factory("highlander-page-request"));
 
     PageRoutes(Page page, Gate gate) {
         this.page = page;

@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cluster.ClusterLocks;
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
@@ -66,11 +67,7 @@ public final class ChangeHook {
     /** A script is repeated only until the next change. */
     private final AtomicReference<@Nullable Change> latest = new AtomicReference<>();
     /** Runs the scripts one after the other. */
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
-        Thread made = new Thread(work, "highlander-on-change");
-        made.setDaemon(true);
-        return made;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.factory("highlander-on-change"));
 
     private volatile Subscription conflicts = () -> {};
 

@@ -1,5 +1,6 @@
 package dev.highlander.cli.run;
 
+import dev.highlander.internal.thread.Daemons;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -76,9 +77,7 @@ final class HttpPort {
 
     /** Answers until the process ends. */
     void serve(Replies replies) {
-        Thread thread = new Thread(() -> listen(replies), "highlander-http");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.thread("highlander-http", () -> listen(replies)).start();
     }
 
     private void listen(Replies replies) {

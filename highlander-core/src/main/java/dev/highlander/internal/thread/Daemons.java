@@ -1,6 +1,7 @@
 package dev.highlander.internal.thread;
 
 import java.security.PrivilegedAction;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,11 @@ public final class Daemons {
         thread.setDaemon(true);
         thread.setContextClassLoader(loader);
         return thread;
+    }
+
+    /** Makes the threads of a pool, as {@link #thread(String, Runnable)} does. */
+    public static ThreadFactory factory(String name) {
+        return work -> thread(name, work);
     }
 
     private static Thread bare(String name, Runnable work) {
