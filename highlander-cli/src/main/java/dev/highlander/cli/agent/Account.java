@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** A user of this machine. */
 public record Account(String name, String uid, String gid, Path home) {
@@ -36,8 +35,7 @@ public record Account(String name, String uid, String gid, Path home) {
             Process lookup = new ProcessBuilder(getent.toString(), "passwd", "--", user)
                     .redirectError(Redirect.DISCARD)
                     .start();
-            if (!lookup.waitFor(LOOKUP_SECONDS, TimeUnit.SECONDS)) {
-                lookup.destroyForcibly();
+            if (!Program.endsWithin(lookup, LOOKUP_SECONDS)) {
                 return Optional.empty();
             }
             String[] fields = new String(lookup.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split(":", -1);
@@ -46,8 +44,6 @@ public record Account(String name, String uid, String gid, Path home) {
                     : Optional.of(new Account(fields[0], fields[2], fields[3], Path.of(fields[5])));
         } catch (IOException e) {
             return Optional.empty();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("Nobody interrupts this thread.", e);
         }
     }
 

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Finds out how a job runs on this machine. One instance serves one reading of the file, because it remembers the users. */
 public final class Host {
@@ -130,11 +129,7 @@ public final class Host {
                 file.toAbsolutePath().toString()));
         Process reader = StartScript.bare(words).redirectError(Redirect.DISCARD).start();
         try (InputStream output = reader.getInputStream()) {
-            return reader.waitFor(READ_SECONDS, TimeUnit.SECONDS) ? output.readNBytes(output.available()) : new byte[0];
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("Nobody interrupts this thread.", e);
-        } finally {
-            reader.destroyForcibly();
+            return Program.endsWithin(reader, READ_SECONDS) ? output.readNBytes(output.available()) : new byte[0];
         }
     }
 

@@ -19,7 +19,7 @@ enum GuardChoice {
      *
      * @throws FailedException if they are unavailable on this machine
      */
-    Enclosures enclosures(Map<String, String> environment) throws InterruptedException {
+    Enclosures enclosures(Map<String, String> environment) {
         try {
             return switch (this) {
                 case CGROUP -> ControlGroups.open();

@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +52,7 @@ final class PidNamespaces implements Enclosures {
      *
      * @throws IOException if namespaces are unavailable
      */
-    static PidNamespaces open(Map<String, String> environment) throws IOException, InterruptedException {
+    static PidNamespaces open(Map<String, String> environment) throws IOException {
         String setpriv = tool("setpriv", environment);
         String unshare = tool("unshare", environment);
         String why = "";
@@ -80,7 +79,7 @@ final class PidNamespaces implements Enclosures {
     }
 
     /** Returns the reason why a trial command failed; empty if it ran. */
-    private String tryOut(Map<String, String> environment) throws IOException, InterruptedException {
+    private String tryOut(Map<String, String> environment) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(words(List.of("sh", "-c", "exit 7")))
                 .redirectInput(Redirect.from(new File("/dev/null")))
                 .redirectErrorStream(true);
@@ -88,11 +87,10 @@ final class PidNamespaces implements Enclosures {
         builder.environment().put("PATH", environment.getOrDefault("PATH", "/bin:/usr/bin"));
         builder.environment().put("LC_ALL", "C");
         Process trial = builder.start();
-        String told = new String(trial.getInputStream().readNBytes(200), StandardCharsets.UTF_8);
-        if (!trial.waitFor(Program.START_SECONDS, TimeUnit.SECONDS)) {
-            trial.destroyForcibly();
+        if (!Program.endsWithin(trial, Program.START_SECONDS)) {
             return "unshare does not answer";
         }
+        String told = new String(trial.getInputStream().readNBytes(200), StandardCharsets.UTF_8);
         return trial.exitValue() == 7
                 ? ""
                 : told.isBlank()

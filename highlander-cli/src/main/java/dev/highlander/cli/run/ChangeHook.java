@@ -167,9 +167,7 @@ public final class ChangeHook {
         try {
             Process process =
                     launch.startHook(List.of("/bin/sh", "-c", SHELL, "highlander-on-change", script), change.variables);
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
+            if (!Program.endsWithin(process, LIMIT_SECONDS)) {
                 narrator.say("the script of --on-change did not end within " + LIMIT_SECONDS + " s: killed it");
             } else if (process.exitValue() == AGAIN) {
                 if (!again) {
@@ -182,8 +180,6 @@ public final class ChangeHook {
             }
         } catch (IOException e) {
             narrator.say("the script of --on-change can't be started: " + e.getMessage());
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("Nobody interrupts this thread.", e);
         }
     }
 

@@ -113,12 +113,24 @@ public final class Program {
         try {
             Process process = builder.start();
             process.getOutputStream().close();
-            if (process.waitFor(seconds, TimeUnit.SECONDS)) {
-                return process.exitValue() == 0;
-            }
-            process.destroyForcibly();
+            return endsWithin(process, seconds) && process.exitValue() == 0;
         } catch (IOException e) {
             LOG.log(Level.WARNING, String.join(" ", words) + " can't be run.", e);
+            return false;
+        }
+    }
+
+    /**
+     * Waits for a tool or a script, and returns whether it ended within {@code seconds}. After that time it is killed, with its
+     * descendants. An interrupt only ends the wait, so that a tool such as {@code kill} still does its work.
+     */
+    public static boolean endsWithin(Process process, long seconds) {
+        try {
+            if (process.waitFor(seconds, TimeUnit.SECONDS)) {
+                return true;
+            }
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
