@@ -166,16 +166,8 @@ final class RunCommand extends PlaceCommand {
             throw e;
         }
         place.tellWait(locks, narrator);
-        GuardedCommand command = guard.command(
-                new GuardedCommand.Task(
-                        wanted,
-                        place.scope(wanted, locks),
-                        locks.guarantee().lease().isEmpty(),
-                        lease,
-                        child.grace(),
-                        launch),
-                guards,
-                narrator);
+        GuardedCommand.Task task = GuardedCommand.Task.of(wanted, place, locks, lease, child.grace(), launch);
+        GuardedCommand command = guard.command(task, guards, narrator);
         SignalForwarder.install(command::running, environment);
         Optional<RunRecorder> recorder = job.recorder(
                 locks,

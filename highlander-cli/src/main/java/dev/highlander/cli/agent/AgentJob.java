@@ -53,10 +53,10 @@ final class AgentJob implements ScheduledCommand.Listener {
         this.narrator = parts.narrator().about(job.key().toString());
         this.surroundings = new JobSurroundings(setup, parts, narrator, this::holds);
         this.launch = job.child().launch(job.program(), job.words(), surroundings);
-        GuardedCommand.Task task = new GuardedCommand.Task(
+        GuardedCommand.Task task = GuardedCommand.Task.of(
                 job.key(),
-                parts.place().scope(job.key(), parts.locks()),
-                parts.locks().guarantee().lease().isEmpty(),
+                parts.place(),
+                parts.locks(),
                 parts.lease(),
                 job.child().grace(),
                 launch);
@@ -138,10 +138,8 @@ final class AgentJob implements ScheduledCommand.Listener {
     private ChildSpec daemon(Highlander highlander) {
         TermStart ready = job.child().untilReady(command, launch);
         hook.ifPresent(one -> one.begin(job.key(), parts.locks()));
-        return highlander
-                .child(job.key().toString(), hook.map(one -> one.around(ready)).orElse(ready))
-                .restart(job.child().restart())
-                .shutdown(job.child().shutdown());
+        TermStart start = hook.map(one -> one.around(ready)).orElse(ready);
+        return job.child().spec(highlander, job.key(), start);
     }
 
     /** The grace has no limit, so that a drain or a reload lets a run finish. */

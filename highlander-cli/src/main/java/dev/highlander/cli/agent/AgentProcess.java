@@ -11,7 +11,7 @@ import dev.highlander.cli.page.PlaceSource;
 import dev.highlander.cli.place.Hurry;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
-import dev.highlander.cli.run.ConditionNarrator;
+import dev.highlander.cli.run.ConnectionWatch;
 import dev.highlander.cli.run.FirstConnection;
 import dev.highlander.cli.run.MetricsPage;
 import dev.highlander.cli.run.Run;
@@ -20,7 +20,6 @@ import dev.highlander.cli.run.Signals;
 import dev.highlander.cli.run.StatusServer;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.thread.Daemons;
-import dev.highlander.lock.Condition;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
@@ -33,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The life of {@code highlander agent}: its connection, its port, its signals and its end. */
@@ -133,29 +131,11 @@ public final class AgentProcess {
     }
 
     private void follow(AgentPage page, FirstConnection first) {
-        ConditionNarrator account = new ConditionNarrator(parts.narrator());
         ServiceManager manager = new ServiceManager(parts.environment(), parts.narrator());
-        Object inOrder = new Object();
-        Consumer<Condition> hear = condition -> {
-            synchronized (inOrder) {
-                if (!ends.isDone()) {
-                    account.condition(condition);
-                }
-                page.condition(condition);
-                manager.condition(condition);
-                first.condition(condition);
-            }
-        };
-        synchronized (inOrder) {
-            var unused = parts.locks().listen(hear);
-            hear.accept(parts.locks().condition());
-        }
-        first.begin();
+        new ConnectionWatch(parts.narrator(), page::condition, manager, ends::isDone).follow(parts.locks(), first);
         first.decided()
                 .thenAccept(verdict -> verdict.ifPresent(givenUp -> {
-                    if (!givenUp.message().isEmpty()) {
-                        parts.narrator().say(givenUp.message());
-                    }
+                    givenUp.tell(parts.narrator());
                     ends.complete(givenUp.status());
                 }));
     }

@@ -3,10 +3,12 @@ package dev.highlander.cli.guard;
 import dev.highlander.Highlander;
 import dev.highlander.Term;
 import dev.highlander.TermStart;
+import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.cli.run.SignalForwarder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.Child;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +56,13 @@ public final class GuardedCommand implements TermStart {
      * @param grace how long the processes that the command leaves behind may take to end
      * @param launch prepares the command's process
      */
-    public record Task(Key key, String scope, boolean sameMachine, Lease lease, Duration grace, Launch launch) {}
+    public record Task(Key key, String scope, boolean sameMachine, Lease lease, Duration grace, Launch launch) {
+        /** The task of a node that has opened {@code locks} at {@code place}. */
+        public static Task of(Key key, Place place, Locks locks, Lease lease, Duration grace, Launch launch) {
+            boolean sameMachine = locks.guarantee().lease().isEmpty();
+            return new Task(key, place.scope(key, locks), sameMachine, lease, grace, launch);
+        }
+    }
 
     /** @param news receives a message for the user when the guard is killed or has killed the command */
     GuardedCommand(Task task, OnLoss onLoss, GuardSupply guards, Consumer<String> news) {

@@ -8,8 +8,10 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.lock.Key;
 import dev.highlander.spi.PodLabel;
 import dev.highlander.supervisor.Backoff;
+import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Command;
 import dev.highlander.supervisor.Restart;
 import dev.highlander.supervisor.Shutdown;
@@ -222,12 +224,9 @@ public final class ChildOptions implements Settings.Aware {
         return grace;
     }
 
-    public Shutdown shutdown() {
-        return Shutdown.grace(grace);
-    }
-
-    public Restart restart() {
-        return restart;
+    /** The child that {@code start} starts in each term, with the restart and the grace of these options. */
+    public ChildSpec spec(Highlander highlander, Key key, TermStart start) {
+        return highlander.child(key.toString(), start).restart(restart).shutdown(Shutdown.grace(grace));
     }
 
     public Backoff backoff() {

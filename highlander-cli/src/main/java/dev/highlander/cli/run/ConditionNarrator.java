@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reports each problem of the lock service once, and reports its end. */
-public final class ConditionNarrator {
+final class ConditionNarrator {
     private static final String USABLE = "the lock service can be used again";
 
     private final Narrator narrator;
@@ -15,11 +15,11 @@ public final class ConditionNarrator {
     private boolean wasUnusable;
     private @Nullable Problem problem;
 
-    public ConditionNarrator(Narrator narrator) {
+    ConditionNarrator(Narrator narrator) {
         this.narrator = narrator;
     }
 
-    public synchronized void condition(Condition condition) {
+    synchronized void condition(Condition condition) {
         Problem present = condition.problem().orElse(null);
         wasUnusable |= present != null && condition.phase() != Condition.Phase.READY;
         if (present != null && !present.equals(problem)) {

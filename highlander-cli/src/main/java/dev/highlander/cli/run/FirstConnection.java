@@ -1,6 +1,7 @@
 package dev.highlander.cli.run;
 
 import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
@@ -39,7 +40,13 @@ public final class FirstConnection {
      * @param status the exit status
      * @param message for the user; empty if the reported problem already says everything
      */
-    public record GivenUp(int status, String message) {}
+    public record GivenUp(int status, String message) {
+        public void tell(Narrator narrator) {
+            if (!message.isEmpty()) {
+                narrator.say(message);
+            }
+        }
+    }
 
     private final Duration limit;
     private final CompletableFuture<Optional<GivenUp>> decided = new CompletableFuture<>();
@@ -53,14 +60,14 @@ public final class FirstConnection {
     }
 
     /** Starts the timeout. */
-    public void begin() {
+    void begin() {
         if (!limit.isZero()) {
             CompletableFuture.delayedExecutor(limit.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
                     .execute(this::timeOut);
         }
     }
 
-    public void condition(Condition condition) {
+    void condition(Condition condition) {
         condition.problem().ifPresent(problem -> last = problem);
         if (!isLate
                 && !limit.isZero()

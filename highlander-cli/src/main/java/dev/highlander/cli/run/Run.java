@@ -11,7 +11,6 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.FirstConnection.GivenUp;
 import dev.highlander.cli.run.SkippedChild.AlreadyDoneException;
 import dev.highlander.cli.run.TimedChild.TimedOutException;
-import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
@@ -53,11 +52,6 @@ public final class Run {
     private final Launch launch;
     private final Narrator narrator;
     private final IfFree ifFree = new IfFree();
-    /**
-     * The lock that keeps the lock service's conditions in order. It is separate from this object's monitor, because a signal
-     * must not wait for a listener.
-     */
-    private final Object conditions = new Object();
 
     private @Nullable StatusPage page;
     private @Nullable MetricsPage metrics;
@@ -150,9 +144,7 @@ public final class Run {
         if (givenUp != null) {
             gaveUp = true;
             ownStatus = givenUp.status();
-            if (!givenUp.message().isEmpty()) {
-                narrator.say(givenUp.message());
-            }
+            givenUp.tell(narrator);
             started.close();
         }
         Exit exit = closed.join();
@@ -184,12 +176,7 @@ public final class Run {
             highlander = highlander.listener(page);
         }
         options.hook.ifPresent(hook -> hook.begin(key, locks));
-        Singleton started = highlander.start(
-                key,
-                highlander
-                        .child(key.toString(), ifFree.around(start))
-                        .restart(options.child.restart())
-                        .shutdown(options.child.shutdown()));
+        Singleton started = highlander.start(key, options.child.spec(highlander, key, ifFree.around(start)));
         singleton = started;
         account.settlesBy(started::settling);
         if (page != null) {
@@ -197,11 +184,8 @@ public final class Run {
             page.labelProblem(started::labelProblem);
         }
         account.begin();
-        synchronized (conditions) { // Otherwise the condition that is read here could overwrite a newer one.
-            var unused = locks.listen(condition -> hear(condition, account, firstConnection));
-            hear(locks.condition(), account, firstConnection);
-        }
-        firstConnection.begin();
+        new ConnectionWatch(narrator, page == null ? condition -> {} : page::condition, options.manager, () -> gaveUp)
+                .follow(locks, firstConnection);
         if (options.job.isGiven()) {
             options.job.longestWait(locks).ifPresent(time -> ifFree.watch(locks, key, started, time));
         }
@@ -217,19 +201,6 @@ public final class Run {
                 .standAside(Duration.ZERO) // the key is free during each backoff, so a standby gets it anyway
                 .withoutShutdownHook();
         return storedRequestsOnly ? highlander.storedRequestsOnly() : highlander;
-    }
-
-    private void hear(Condition condition, RunNarrator account, FirstConnection firstConnection) {
-        synchronized (conditions) {
-            if (!gaveUp) { // ignore late reports of the cancelled attempt
-                account.condition(condition);
-            }
-            if (page != null) {
-                page.condition(condition);
-            }
-            options.manager.condition(condition);
-            firstConnection.condition(condition);
-        }
     }
 
     private CompletableFuture<GivenUp> doneElsewhere(Singleton run) {

@@ -6,7 +6,6 @@ import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.cli.log.Countdown;
 import dev.highlander.cli.log.Narrator;
-import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
@@ -21,7 +20,7 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the course of a run: each change of state, each problem, and the holder of the key. */
+/** Reports the course of a run: each change of state, and the holder of the key. */
 public final class RunNarrator implements SingletonListener {
     /** A state that lasts less than this is not reported. */
     private static final Duration BRIEF = Duration.ofMillis(300);
@@ -37,7 +36,6 @@ public final class RunNarrator implements SingletonListener {
     private final String program;
     private final boolean awaitsReady;
     private final Duration stuckPatience;
-    private final ConditionNarrator conditions;
 
     private volatile Supplier<Optional<Duration>> settling = Optional::empty;
     private State state = State.CLOSED;
@@ -54,7 +52,6 @@ public final class RunNarrator implements SingletonListener {
         this.stuckPatience = stuckPatience;
         this.awaitsReady = awaitsReady;
         this.narrator = narrator;
-        this.conditions = new ConditionNarrator(narrator);
         this.locks = locks;
         this.key = key;
         this.program = program;
@@ -218,9 +215,5 @@ public final class RunNarrator implements SingletonListener {
                 + holder.since()
                         .map(since -> " since " + since.truncatedTo(ChronoUnit.SECONDS))
                         .orElse("");
-    }
-
-    void condition(Condition condition) {
-        conditions.condition(condition);
     }
 }

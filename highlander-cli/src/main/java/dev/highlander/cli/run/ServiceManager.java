@@ -45,7 +45,7 @@ public final class ServiceManager {
     }
 
     /** Tells systemd that this node is up, once it has reached the lock service. */
-    public synchronized void condition(Condition condition) {
+    synchronized void condition(Condition condition) {
         if (told
                 || !condition.isReached()
                 || environment.getOrDefault(SOCKET, "").isBlank()) {

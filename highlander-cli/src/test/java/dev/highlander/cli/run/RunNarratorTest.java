@@ -37,6 +37,7 @@ class RunNarratorTest {
     private final Narrator narrator = new Narrator(new PrintStream(err, true), false, LogFormat.TEXT, Map.of());
     private final StubLocks locks = new StubLocks();
     private final RunNarrator account = new RunNarrator(narrator, locks, KEY, "relay", false);
+    private final ConditionNarrator conditions = new ConditionNarrator(narrator);
 
     @AfterEach
     void close() {
@@ -192,7 +193,7 @@ class RunNarratorTest {
                 Condition.ready(),
                 Condition.ready(),
                 Condition.closed())) {
-            account.condition(condition);
+            conditions.condition(condition);
         }
 
         assertThat(toldInAll())
@@ -208,7 +209,7 @@ class RunNarratorTest {
                 Condition.Phase.READY, Optional.of(new Problem("NOT_REACHED", "No answer.", "Open the port.")));
 
         List.of(unreached, Condition.connecting(), unreached, unreached, Condition.ready())
-                .forEach(account::condition);
+                .forEach(conditions::condition);
 
         assertThat(toldInAll())
                 .containsExactly(

@@ -1,0 +1,44 @@
+package dev.highlander.cli.run;
+
+import dev.highlander.cli.log.Narrator;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Locks;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Follows the connection of a run or an agent to its lock service. Each condition goes to the log, the page of {@code --http},
+ * systemd and the {@link FirstConnection}. This object's monitor keeps the conditions in order. It guards nothing else, because a
+ * signal must not wait for a listener.
+ */
+public final class ConnectionWatch {
+    private final ConditionNarrator log;
+    private final Consumer<Condition> page;
+    private final ServiceManager manager;
+    private final BooleanSupplier isEnding;
+
+    /** Once the process {@code isEnding}, nothing more is logged, because a cancelled attempt may still report its failure. */
+    public ConnectionWatch(
+            Narrator narrator, Consumer<Condition> page, ServiceManager manager, BooleanSupplier isEnding) {
+        this.log = new ConditionNarrator(narrator);
+        this.page = page;
+        this.manager = manager;
+        this.isEnding = isEnding;
+    }
+
+    /** Starts to listen, and starts the timeout. Synchronized, so that the condition that it reads can't overwrite a newer one. */
+    public synchronized void follow(Locks locks, FirstConnection first) {
+        var unused = locks.listen(condition -> hear(condition, first));
+        hear(locks.condition(), first);
+        first.begin();
+    }
+
+    private synchronized void hear(Condition condition, FirstConnection first) {
+        if (!isEnding.getAsBoolean()) {
+            log.condition(condition);
+        }
+        page.accept(condition);
+        manager.condition(condition);
+        first.condition(condition);
+    }
+}
