@@ -16,15 +16,11 @@ import org.jspecify.annotations.Nullable;
  * missing, denied or locked causes a warning, and is left alone until the next {@link #probe}.
  */
 final class AnnouncementTable {
-    static final String NAME = "highlander_announcement";
+    private static final String NAME = SideTable.ANNOUNCEMENTS.table;
 
     private final Statements statements;
     private final TableSql sql;
     private @Nullable Problem problem;
-
-    private interface Work<T> {
-        T run() throws SQLException;
-    }
 
     AnnouncementTable(Statements statements, TableSql sql) {
         this.statements = statements;
@@ -42,7 +38,7 @@ final class AnnouncementTable {
             if (statements
                     .tryToQuery(Sql.of("select count(*) from " + NAME + " where key_id = '-'"), row -> true)
                     .isEmpty()) {
-                statements.tryToExecute(statements.dialect().announcementTable());
+                SideTable.ANNOUNCEMENTS.tryToCreate(statements);
             }
             statements.update(Sql.of("insert into " + NAME + " (key_id, holder, token, processes)"
                     + " select key_id, holder, token, processes from " + NAME + " where 1 = 0"));
@@ -77,22 +73,14 @@ final class AnnouncementTable {
                         row -> new TermRow(row.getString(2), row.getLong(3), row.getString(4))));
     }
 
-    private <T> T unlessUnusable(T nothing, Work<T> work) throws SQLException {
+    private <T> T unlessUnusable(T nothing, SideTable.Work<T> work) throws SQLException {
         if (problem != null) {
             return nothing;
         }
         try {
-            return work.run();
-        } catch (SQLException e) {
-            if (Errors.meaningOf(e) == Errors.Meaning.LOCKED) {
-                problem = Problems.announcementsLocked(e);
-            } else if (Errors.isRefused(e)) {
-                String remedy = statements.remedy(
-                        e, "select, insert, update", NAME, statements.dialect().announcementTable());
-                problem = Problems.announcementsDenied(statements.user(), e, remedy);
-            } else {
-                throw e;
-            }
+            return SideTable.ANNOUNCEMENTS.use(statements, "select, insert, update", work);
+        } catch (RefusedException e) {
+            problem = Problems.noCertificates(e.problem());
             return nothing;
         }
     }

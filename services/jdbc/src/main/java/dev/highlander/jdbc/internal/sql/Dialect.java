@@ -298,15 +298,20 @@ public enum Dialect {
                 + "  namespace_id " + text + "(64) not null,\n"
                 + "  text_sent " + text + "(" + Messages.MAX_LENGTH + ") not null,\n"
                 + "  primary key (sender, number_sent)\n" + end);
-        all.add(textTable(NoteTable.NAME, "note_id"));
-        all.add(jobTable());
-        all.add(announcementTable());
+        all.add(create(SideTable.NOTES));
+        all.add(create(SideTable.JOBS));
+        all.add(create(SideTable.ANNOUNCEMENTS));
         all.add("insert into highlander_server (id, settled, longest_lease_ms) values (1, '-', " + longestLease + ")");
         return all;
     }
 
-    final String jobTable() {
-        return textTable(JobTable.NAME, "job_id");
+    final String create(SideTable side) {
+        return switch (side) {
+            case NOTES -> textTable(side.table, "note_id");
+            case JOBS -> textTable(side.table, "job_id");
+            case OUTPUT -> outputTable();
+            case ANNOUNCEMENTS -> announcementTable();
+        };
     }
 
     /** Only an agent creates this table, so it is not part of {@link #schema}. */
@@ -318,15 +323,15 @@ public enum Dialect {
             case ORACLE -> "blob";
             case H2, HSQLDB -> "varbinary(100000)";
         };
-        return "create table " + OutputTable.NAME + " (\n"
+        return "create table " + SideTable.OUTPUT.table + " (\n"
                 + "  key_id " + textType() + "(64) not null primary key,\n"
                 + "  version_kept " + textType() + "(40) not null,\n"
                 + "  retained_ms " + numberType() + " not null,\n"
                 + "  bytes_kept " + bytes + " not null\n" + tableEnd();
     }
 
-    final String announcementTable() {
-        return "create table " + AnnouncementTable.NAME + " (\n"
+    private String announcementTable() {
+        return "create table " + SideTable.ANNOUNCEMENTS.table + " (\n"
                 + "  key_id " + textType() + "(64) not null primary key,\n"
                 + "  holder " + textType() + "(36) not null,\n"
                 + "  token " + numberType() + " not null,\n"

@@ -4,7 +4,6 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -12,22 +11,15 @@ import java.util.Optional;
 
 /** Reads and writes the records of jobs of one namespace, on a connection that no lease depends on. */
 public final class JobTable {
-    static final String NAME = "highlander_job";
-
-    static final String WRITER = "select, insert, update, delete";
     private static final int ATTEMPTS = 5;
 
     private final Statements statements;
     private final TextTable texts;
     private final OutputTable outputs;
 
-    interface Work<T> {
-        T run() throws SQLException, RefusedException;
-    }
-
     public JobTable(Connection connection, TablePlace place, Namespace namespace) throws SQLException {
         this.statements = Statements.at(connection, place);
-        this.texts = new TextTable(statements, NAME, "job_id", KeyId.of(namespace));
+        this.texts = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.of(namespace));
         this.outputs = new OutputTable(statements, namespace);
     }
 
@@ -47,15 +39,14 @@ public final class JobTable {
         if (absence.isEmpty() || isVisitor) {
             return absence;
         }
-        statements.tryToExecute(statements.dialect().jobTable());
+        SideTable.JOBS.tryToCreate(statements);
         return probe(false);
     }
 
     private Optional<Problem> probe(boolean onlyReads) throws SQLException, RefusedException {
         try {
-            return explained(onlyReads ? "select" : WRITER, () -> {
-                var unused = texts.read(List.of("-"));
-                refuseIfHidden();
+            return explained(onlyReads ? SideTable.READ : SideTable.WRITE, () -> {
+                var unused = texts.unlessHidden(texts.read(List.of("-")));
                 if (!onlyReads) {
                     texts.probeWrites();
                 }
@@ -70,48 +61,24 @@ public final class JobTable {
     }
 
     public Map<String, String> read(Collection<String> ids) throws SQLException, RefusedException {
-        return explained("select", () -> shown(texts.read(ids)));
+        return explained(SideTable.READ, () -> texts.unlessHidden(texts.read(ids)));
     }
 
     public Map<String, String> readAll() throws SQLException, RefusedException {
-        return explained("select", () -> shown(texts.all()));
+        return explained(SideTable.READ, () -> texts.unlessHidden(texts.all()));
     }
 
     public boolean replace(String id, String expected, String text) throws SQLException, RefusedException {
-        return explained(WRITER, () -> texts.replace(id, expected, text));
-    }
-
-    private Map<String, String> shown(Map<String, String> records) throws SQLException, RefusedException {
-        if (records.isEmpty()) {
-            refuseIfHidden();
-        }
-        return records;
-    }
-
-    private void refuseIfHidden() throws SQLException, RefusedException {
-        if (texts.isHidden()) {
-            String user = statements.user();
-            throw new RefusedException(
-                    Problems.jobsHidden(user, statements.qualified("create policy highlander_jobs on " + NAME)));
-        }
+        return explained(SideTable.WRITE, () -> texts.replace(id, expected, text));
     }
 
     /** Repeats work that the database has rolled back, and turns an error about this table into a refusal with a remedy. */
-    private <T> T explained(String privileges, Work<T> work) throws SQLException, RefusedException {
+    private <T> T explained(String privileges, SideTable.Work<T> work) throws SQLException, RefusedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return work.run();
+                return SideTable.JOBS.use(statements, privileges, work);
             } catch (SQLException e) {
-                Errors.Meaning meaning = Errors.meaningOf(e);
-                if (meaning == Errors.Meaning.LOCKED || e instanceof SQLTimeoutException) {
-                    throw new RefusedException(Problems.jobsLocked(e), e);
-                }
-                if (meaning == Errors.Meaning.REFUSED) {
-                    String remedy = statements.remedy(
-                            e, privileges, NAME, statements.dialect().jobTable());
-                    throw new RefusedException(Problems.jobsDenied(statements.user(), e, remedy), e);
-                }
-                if (meaning != Errors.Meaning.UNDONE || attempt == ATTEMPTS) {
+                if (Errors.meaningOf(e) != Errors.Meaning.UNDONE || attempt == ATTEMPTS) {
                     throw e;
                 }
             }

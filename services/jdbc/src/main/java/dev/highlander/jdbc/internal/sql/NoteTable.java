@@ -6,14 +6,12 @@ import java.util.Optional;
 
 /** Reads and writes the notes of one namespace. */
 final class NoteTable {
-    static final String NAME = "highlander_note";
-
     private final Statements statements;
     private final TextTable texts;
 
     NoteTable(Statements statements, String namespace) {
         this.statements = statements;
-        this.texts = new TextTable(statements, NAME, "note_id", namespace);
+        this.texts = new TextTable(statements, SideTable.NOTES, "note_id", namespace);
     }
 
     /**
@@ -23,17 +21,12 @@ final class NoteTable {
      */
     Optional<Map<String, String>> read() throws SQLException, RefusedException {
         try {
-            Map<String, String> notes = texts.all();
-            if (notes.isEmpty() && texts.isHidden()) {
-                throw new RefusedException(Problems.notesHidden(
-                        statements.user(), statements.qualified("create policy highlander_read on " + NAME)));
-            }
-            return Optional.of(notes);
+            return Optional.of(texts.unlessHidden(texts.all()));
         } catch (SQLException e) {
             if (Errors.isMissingTable(e)) {
                 return Optional.empty();
             }
-            throw refused(e, "read", "select");
+            throw SideTable.NOTES.explain(statements, SideTable.READ, e);
         }
     }
 
@@ -48,22 +41,6 @@ final class NoteTable {
      * @throws RefusedException if the table is locked or missing, or this user may not write it
      */
     boolean replace(String id, String expected, String text) throws SQLException, RefusedException {
-        try {
-            return texts.replace(id, expected, text);
-        } catch (SQLException e) {
-            throw refused(e, "write", "select, insert, update, delete");
-        }
-    }
-
-    /** Rethrows an error that is not about this table. */
-    private RefusedException refused(SQLException e, String verb, String privileges) throws SQLException {
-        if (Errors.meaningOf(e) == Errors.Meaning.LOCKED) {
-            return new RefusedException(Problems.notesLocked(verb, e), e);
-        }
-        if (Errors.isRefused(e)) {
-            return new RefusedException(
-                    Problems.notesDenied(statements.user(), verb, e, statements.grant(privileges, NAME)), e);
-        }
-        throw e;
+        return SideTable.NOTES.use(statements, SideTable.WRITE, () -> texts.replace(id, expected, text));
     }
 }

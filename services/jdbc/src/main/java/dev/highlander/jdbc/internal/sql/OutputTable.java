@@ -5,7 +5,6 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.OutputStore;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,7 +14,6 @@ import java.util.Optional;
 
 /** The statements of an {@link OutputStore}, for the table {@code highlander_output}. */
 public final class OutputTable {
-    static final String NAME = "highlander_output";
     /** Oracle takes 1000 values in a list. */
     private static final int BATCH = 1000;
 
@@ -55,7 +53,7 @@ public final class OutputTable {
 
     public Optional<byte[]> read(Key key) throws SQLException, RefusedException {
         Sql sql = Sql.of("select bytes_kept from highlander_output where key_id = ?", id(key));
-        return unlessMissing("select", () -> statements.query(sql, row -> row.getBytes(1)))
+        return unlessMissing(SideTable.READ, () -> statements.query(sql, row -> row.getBytes(1)))
                 .flatMap(rows -> rows.stream().findFirst());
     }
 
@@ -79,7 +77,7 @@ public final class OutputTable {
     }
 
     private long delete(Sql sql) throws SQLException, RefusedException {
-        return unlessMissing(JobTable.WRITER, () -> statements.update(sql)).orElse(0L);
+        return unlessMissing(SideTable.WRITE, () -> statements.update(sql)).orElse(0L);
     }
 
     private String id(Key key) {
@@ -87,23 +85,21 @@ public final class OutputTable {
     }
 
     /** Creates the table if {@code work} is refused, and tries again. */
-    private <T> T creating(JobTable.Work<T> work) throws SQLException, RefusedException {
-        try {
+    private <T> T creating(SideTable.Work<T> work) throws SQLException, RefusedException {
+        return SideTable.OUTPUT.use(statements, SideTable.WRITE, () -> {
             try {
                 return work.run();
             } catch (SQLException e) {
                 if (!Errors.isMissingTable(e) && !Errors.mayBeMissingTable(e)) {
                     throw e;
                 }
-                statements.tryToExecute(statements.dialect().outputTable());
+                SideTable.OUTPUT.tryToCreate(statements);
                 return work.run();
             }
-        } catch (SQLException e) {
-            throw explained(e, JobTable.WRITER);
-        }
+        });
     }
 
-    private <T> Optional<T> unlessMissing(String privileges, JobTable.Work<T> work)
+    private <T> Optional<T> unlessMissing(String privileges, SideTable.Work<T> work)
             throws SQLException, RefusedException {
         try {
             return Optional.of(work.run());
@@ -112,20 +108,7 @@ public final class OutputTable {
             if (Errors.isMissingTable(e) || (statements.dialect() == Dialect.HSQLDB && Errors.mayBeMissingTable(e))) {
                 return Optional.empty();
             }
-            throw explained(e, privileges);
+            throw SideTable.OUTPUT.explain(statements, privileges, e);
         }
-    }
-
-    /** Throws {@code e} itself unless it is about this table. */
-    private RefusedException explained(SQLException e, String privileges) throws SQLException {
-        if (Errors.meaningOf(e) == Errors.Meaning.LOCKED || e instanceof SQLTimeoutException) {
-            return new RefusedException(Problems.outputLocked(e), e);
-        }
-        if (!Errors.isRefused(e)) {
-            throw e;
-        }
-        String remedy =
-                statements.remedy(e, privileges, NAME, statements.dialect().outputTable());
-        return new RefusedException(Problems.outputDenied(statements.user(), e, remedy), e);
     }
 }

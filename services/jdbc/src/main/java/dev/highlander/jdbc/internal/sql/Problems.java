@@ -18,7 +18,7 @@ public final class Problems {
     private static final Set<String> OUTAGES = Set.of("UNREACHABLE", "NO_REPLY", "READ_ONLY", "DATABASE_ERROR");
 
     private static final String GRANTS = "select, insert, update and delete on Highlander's tables";
-    private static final String PRINTER = "\"highlander schema --database NAME\"";
+    static final String PRINTER = "\"highlander schema --database NAME\"";
 
     private static final String SCHEMA_SETTING =
             "schema(...) in Java, highlander.jdbc.schema in Spring Boot, or --jdbc-schema";
@@ -162,82 +162,9 @@ public final class Problems {
                 "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
     }
 
-    static Problem notesDenied(String user, String verb, SQLException e, String grant) {
+    static Problem noCertificates(Problem why) {
         return new Problem(
-                "NOTES_DENIED",
-                "The user " + user + " can't " + verb + " the drains and pauses in the table highlander_note: "
-                        + text(e) + ".",
-                "Execute \"" + grant + "\". If the table is missing, create it as " + PRINTER + " prints it.");
-    }
-
-    static Problem notesHidden(String user, String createPolicy) {
-        return new Problem(
-                "NOTES_DENIED",
-                "Row-level security hides the drains and pauses in the table highlander_note from the user " + user
-                        + ".",
-                "Execute \"" + createPolicy
-                        + " for select using (true)\". It shows the rows to each user who may read the table.");
-    }
-
-    static Problem notesLocked(String verb, SQLException e) {
-        return new Problem(
-                "LOCKED",
-                "Highlander can't " + verb + " the drains and pauses, because another transaction locks the table"
-                        + " highlander_note: " + text(e) + ".",
-                "Commit or end that transaction.");
-    }
-
-    static Problem jobsDenied(String user, SQLException e, String sql) {
-        return new Problem(
-                "JOBS_DENIED",
-                "The table highlander_job, for the records of jobs, is missing or the user " + user
-                        + " may not use it: " + text(e) + ".",
-                "Execute \"" + sql + "\".");
-    }
-
-    static Problem outputDenied(String user, SQLException e, String sql) {
-        return new Problem(
-                "OUTPUT_DENIED",
-                "The table highlander_output, for the output of jobs, is missing or the user " + user
-                        + " may not use it: " + text(e) + ".",
-                "Execute \"" + sql + "\".");
-    }
-
-    static Problem outputLocked(SQLException e) {
-        return new Problem(
-                "LOCKED",
-                "Another transaction locks the table highlander_output: " + text(e) + ".",
-                "Commit or end that transaction, or find out why statements stall.");
-    }
-
-    static Problem announcementsDenied(String user, SQLException e, String sql) {
-        return new Problem(
-                "NO_CERTIFICATES",
-                "This node runs without certificates of death, because the table highlander_announcement is missing or the user "
-                        + user + " may not use it: " + text(e) + ".",
-                "Execute \"" + sql + "\".");
-    }
-
-    static Problem announcementsLocked(SQLException e) {
-        return new Problem(
-                "NO_CERTIFICATES",
-                "This node runs without certificates of death, because another transaction locks the table"
-                        + " highlander_announcement: " + text(e) + ".",
-                "Commit or end that transaction.");
-    }
-
-    static Problem jobsHidden(String user, String createPolicy) {
-        return new Problem(
-                "JOBS_DENIED",
-                "Row-level security hides the records of jobs in the table highlander_job from the user " + user + ".",
-                "Execute \"" + createPolicy + " using (true)\". It leaves access to the grants on the table.");
-    }
-
-    static Problem jobsLocked(SQLException e) {
-        return new Problem(
-                "LOCKED",
-                "Another transaction locks the records of jobs in the table highlander_job: " + text(e) + ".",
-                "Commit or end that transaction, or find out why statements stall.");
+                "NO_CERTIFICATES", "This node runs without certificates of death. " + why.what(), why.remedy());
     }
 
     public static Problem noJobConnection(String where, Duration limit) {

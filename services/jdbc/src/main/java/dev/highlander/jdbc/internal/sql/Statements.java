@@ -97,6 +97,10 @@ public final class Statements {
         return dialect;
     }
 
+    boolean leavesSession() {
+        return leavesSession;
+    }
+
     /** Returns statements for the tables of {@code schema}, which is spelled as in the catalog. */
     Statements in(String schema) throws SQLException {
         return new Statements(connection, dialect, lease, quoted(schema), leavesSession);
@@ -180,24 +184,6 @@ public final class Statements {
         String account =
                 query(Sql.of("select current_user()"), row -> row.getString(1)).get(0);
         return "'" + account.replaceFirst("@(?=[^@]*$)", "'@'") + "'";
-    }
-
-    /** Returns the statement that gives this user {@code privileges} on a table. */
-    String grant(String privileges, String table) throws SQLException {
-        return qualified("grant " + privileges + " on " + table) + " to " + user();
-    }
-
-    /** Returns the statements that end the refusal {@code e}: a grant, after {@code createTable} if the table may be missing. */
-    String remedy(SQLException e, String privileges, String table, String createTable) throws SQLException {
-        String grant = grant(privileges, table);
-        if (!Errors.isMissingTable(e) && !Errors.mayBeMissingTable(e)) {
-            return grant;
-        }
-        String create = createTable.replaceAll("\\s+", " ");
-        if (Errors.mayBeMissingTable(e) && dialect != Dialect.ORACLE) {
-            create = create.replace("create table", "create table if not exists");
-        }
-        return qualified(create) + "; " + grant;
     }
 
     /** Returns the number of changed rows. */

@@ -221,7 +221,7 @@ public final class Tables {
 
     private Reply load() throws SQLException, RefusedException {
         Optional<Map<String, String>> all = notes.read();
-        readable.put(NoteTable.NAME, all.isPresent());
+        readable.put(SideTable.NOTES.table, all.isPresent());
         return all.<Reply>map(Reply.Notes::new).orElseGet(Reply.NoNotes::new);
     }
 
@@ -241,7 +241,7 @@ public final class Tables {
     }
 
     private Reply keep(Request.Keep keep) throws SQLException {
-        if (!mayRead(NoteTable.NAME)) {
+        if (!mayRead(SideTable.NOTES.table)) {
             return new Reply.Rows(0);
         }
         notes.keep(keep.id(), keep.text());

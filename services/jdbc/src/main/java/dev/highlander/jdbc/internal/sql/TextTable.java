@@ -22,6 +22,7 @@ final class TextTable {
             + " and case when r = 0 then true else pg_has_role(r, 'usage') end)";
 
     private final Statements statements;
+    private final SideTable kind;
     private final String table;
     private final String idColumn;
     private final String namespace;
@@ -29,9 +30,10 @@ final class TextTable {
     private final String update;
     private final String delete;
 
-    TextTable(Statements statements, String table, String idColumn, String namespace) {
+    TextTable(Statements statements, SideTable kind, String idColumn, String namespace) {
         this.statements = statements;
-        this.table = table;
+        this.kind = kind;
+        this.table = kind.table;
         this.idColumn = idColumn;
         this.namespace = namespace;
         this.select = "select " + idColumn + ", text_kept from " + table + " where namespace_id = ?";
@@ -56,11 +58,15 @@ final class TextTable {
         return texts;
     }
 
-    boolean isHidden() throws SQLException {
-        return statements.dialect() == Dialect.POSTGRES
-                && !statements
-                        .query(Sql.of(HIDDEN.replace("TABLE", table)), row -> true)
-                        .isEmpty();
+    /** Returns the result of a read, unless it is empty only because the rows are hidden from this user. */
+    Map<String, String> unlessHidden(Map<String, String> texts) throws SQLException, RefusedException {
+        if (texts.isEmpty() && statements.dialect() == Dialect.POSTGRES) {
+            Sql hidden = Sql.of(HIDDEN.replace("TABLE", table));
+            if (!statements.query(hidden, row -> true).isEmpty()) {
+                throw kind.hidden(statements);
+            }
+        }
+        return texts;
     }
 
     /** Changes no row, and fails if this user may not write. */
