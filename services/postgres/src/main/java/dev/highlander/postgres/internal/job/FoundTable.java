@@ -11,6 +11,7 @@ import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SideTables;
 import dev.highlander.postgres.internal.session.Sql;
 import dev.highlander.postgres.internal.session.TableAccess;
+import dev.highlander.postgres.internal.session.TextRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -36,6 +37,10 @@ final class FoundTable {
 
     interface Use<T> {
         T of(String table) throws SQLException;
+    }
+
+    interface TextUse<T> {
+        T of(TextRows rows) throws SQLException;
     }
 
     enum User {
@@ -160,6 +165,11 @@ final class FoundTable {
                 }
             }
         }
+    }
+
+    /** Like {@link #use}, for this namespace's job records. */
+    <T> T useTexts(Connection on, String privileges, TextUse<T> use) throws SQLException, RefusedException {
+        return use(on, privileges, table -> use.of(new TextRows(on, table, "record", hash, lockMillis)));
     }
 
     private TableAccess lookUp(Connection connection) throws SQLException, RefusedException {

@@ -1,5 +1,8 @@
 package dev.highlander.postgres.internal.job;
 
+import static dev.highlander.postgres.internal.session.TableAccess.READ;
+import static dev.highlander.postgres.internal.session.TableAccess.WRITE;
+
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -10,6 +13,8 @@ import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.PostgresSession;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SessionSettings;
+import dev.highlander.postgres.internal.session.SideTables;
+import dev.highlander.postgres.internal.session.TextRows;
 import dev.highlander.spi.NoteBoard;
 import dev.highlander.spi.OutputStore;
 import dev.highlander.time.Time;
@@ -21,14 +26,17 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The records of jobs in Postgres: {@link JobTable}, {@link TickTable} and {@link OutputTable}, on one {@link JobConnection}. */
+/**
+ * The records of jobs in Postgres: the table {@code highlander_jobs}, {@link TickTable} and {@link OutputTable},
+ * on one {@link JobConnection}.
+ */
 public final class PostgresJobRecords implements JobRecords, OutputStore.Source, AutoCloseable {
     private static final String NAME = "highlander-jobs";
     /** A visitor has no lease. This one gives it the time limits of other visits. */
     private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
 
     private final JobConnection connection;
-    private final JobTable jobs;
+    private final FoundTable jobs;
     private final OutputTable outputs;
     private final @Nullable TickTable ticks;
     private final Time time;
@@ -40,7 +48,7 @@ public final class PostgresJobRecords implements JobRecords, OutputStore.Source,
         this.connection = new JobConnection(
                 connector, NAME + " " + settings.node().name(), settings.lease(), session::generation);
         User user = settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE;
-        this.jobs = new JobTable(settings.namespace(), user, connection.lockMillis());
+        this.jobs = new FoundTable(SideTables.JOBS, settings.namespace(), user, connection.lockMillis());
         this.outputs = new OutputTable(connection, settings.namespace(), user);
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
@@ -50,7 +58,7 @@ public final class PostgresJobRecords implements JobRecords, OutputStore.Source,
     /** For a program that is not a node. */
     public PostgresJobRecords(Connector connector, Namespace namespace) {
         this.connection = new JobConnection(connector, NAME, OF_VISITOR, () -> 0);
-        this.jobs = new JobTable(namespace, User.VISITOR, connection.lockMillis());
+        this.jobs = new FoundTable(SideTables.JOBS, namespace, User.VISITOR, connection.lockMillis());
         this.outputs = new OutputTable(connection, namespace, User.VISITOR);
         this.ticks = null;
         this.time = Time.system();
@@ -72,18 +80,18 @@ public final class PostgresJobRecords implements JobRecords, OutputStore.Source,
     @Override
     public Map<String, String> read(Collection<String> ids) {
         List<String> copy = List.copyOf(ids);
-        return ask((on, again) -> jobs.read(on, copy));
+        return ask((on, again) -> jobs.useTexts(on, READ, rows -> rows.read(copy)));
     }
 
     @Override
     public Map<String, String> readAll() {
-        return ask((on, again) -> jobs.read(on, null));
+        return ask((on, again) -> jobs.useTexts(on, READ, TextRows::all));
     }
 
     @Override
     public boolean replace(String id, String expected, String text) {
         NoteBoard.check(id, text);
-        return ask((on, again) -> certain(jobs.replace(on, id, expected, text), again));
+        return ask((on, again) -> certain(jobs.useTexts(on, WRITE, rows -> rows.replace(id, expected, text)), again));
     }
 
     @Override

@@ -4,14 +4,11 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The notes of a namespace, in a table beside its ledger that serves all namespaces. */
 public final class LedgerNotes {
-    private static final String OF_NOTE = " where namespace = ? and id = ?::uuid";
     /** At stricter isolation levels than the default, the server reports a concurrent change with this SQLSTATE. */
     private static final String OVERTAKEN = "40001";
 
@@ -51,7 +48,7 @@ public final class LedgerNotes {
         RefusedException refusal = new RefusedException(access.denied(TableAccess.READ));
         if (access.mayRead()) { // otherwise the server would log an error at each read
             try {
-                return new Reading(Optional.of(select(waitMillis)), Optional.empty());
+                return new Reading(Optional.of(rows(waitMillis).all()), Optional.empty());
             } catch (SQLException e) {
                 refusal = access.explain(connection, e, TableAccess.READ);
                 if (Problems.isLeftUndone(e)) {
@@ -69,16 +66,8 @@ public final class LedgerNotes {
         throw refusal;
     }
 
-    private Map<String, String> select(long waitMillis) throws SQLException {
-        Map<String, String> notes = new HashMap<>();
-        String sql = "select id::text, note from " + table.sql() + " where namespace = ?";
-        Query.all(
-                        connection,
-                        Query.within(waitMillis, sql),
-                        List.of(namespace),
-                        row -> Map.entry(row.getString(1), row.getString(2)))
-                .forEach(note -> notes.put(note.getKey(), note.getValue()));
-        return notes;
+    private TextRows rows(long waitMillis) {
+        return new TextRows(connection, table.sql(), "note", namespace, waitMillis);
     }
 
     /** Returns false if there is no table and this role may not create it, or if it may not write there. */
@@ -88,11 +77,7 @@ public final class LedgerNotes {
             return false;
         }
         try {
-            if (note.isEmpty()) {
-                update("delete from " + table.sql() + OF_NOTE, namespace, id);
-            } else {
-                update(upsert(), namespace, id, note);
-            }
+            rows(lockMillis).keep(id, note);
             return true;
         } catch (SQLException e) {
             if (Problems.isLeftUndone(e)) {
@@ -116,33 +101,12 @@ public final class LedgerNotes {
             throw new RefusedException(access.denied(TableAccess.WRITE));
         }
         try {
-            if (note.isEmpty()) {
-                return expected.isEmpty()
-                        ? select(lockMillis).getOrDefault(id, "").isEmpty()
-                        : update("delete from " + table.sql() + OF_NOTE + " and note = ?", namespace, id, expected);
-            }
-            return expected.isEmpty()
-                    ? update(upsert() + " where known.note = ''", namespace, id, note)
-                    : update(
-                            "update " + table.sql() + " set note = ?" + OF_NOTE + " and note = ?",
-                            note,
-                            namespace,
-                            id,
-                            expected);
+            return rows(lockMillis).replace(id, expected, note);
         } catch (SQLException e) {
             if (OVERTAKEN.equals(e.getSQLState())) {
                 return false;
             }
             throw access.explain(connection, e, TableAccess.WRITE);
         }
-    }
-
-    private String upsert() {
-        return "insert into " + table.sql() + " as known (namespace, id, note) values (?, ?::uuid, ?)"
-                + " on conflict (namespace, id) do update set note = excluded.note";
-    }
-
-    private boolean update(String sql, Object... parameters) throws SQLException {
-        return Query.durably(connection, lockMillis, sql, parameters) > 0;
     }
 }

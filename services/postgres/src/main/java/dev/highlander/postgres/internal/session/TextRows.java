@@ -1,0 +1,67 @@
+package dev.highlander.postgres.internal.session;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The texts of one namespace in the table of notes or of job records, by their ids. Each write is one durable statement. A read
+ * fails if row-level security applies, so a hidden text never counts as absent.
+ *
+ * @param table the name of the table, as SQL
+ * @param column the column that has the texts
+ * @param namespace the hash of the namespace
+ * @param lockMillis how long a statement may wait for a lock
+ */
+public record TextRows(Connection connection, String table, String column, String namespace, long lockMillis) {
+    private static final String OF_ID = " where namespace = ? and id = ?::uuid";
+
+    public Map<String, String> all() throws SQLException {
+        return select("", List.of(namespace));
+    }
+
+    public Map<String, String> read(Collection<String> ids) throws SQLException {
+        return select(" and id = any (?::uuid[])", List.of(namespace, "{" + String.join(",", ids) + "}"));
+    }
+
+    private Map<String, String> select(String condition, List<String> parameters) throws SQLException {
+        String sql = "select id::text, " + column + " from " + table + " where namespace = ?" + condition;
+        Query.Reader<Map.Entry<String, String>> entry = row -> Map.entry(row.getString(1), row.getString(2));
+        return Query.all(connection, Query.within(lockMillis, sql), parameters, entry).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> second));
+    }
+
+    /** Writes a text, whatever it was. An empty text removes it. */
+    void keep(String id, String text) throws SQLException {
+        if (text.isEmpty()) {
+            write("delete from " + table + OF_ID, namespace, id);
+        } else {
+            write(upsert(), namespace, id, text);
+        }
+    }
+
+    /** Writes a text if it is {@code expected}, and returns whether it was. An empty text stands for no row. */
+    public boolean replace(String id, String expected, String text) throws SQLException {
+        if (expected.isEmpty()) {
+            return text.isEmpty()
+                    ? read(List.of(id)).values().stream().allMatch(String::isEmpty)
+                    : write(upsert() + " where known." + column + " = ''", namespace, id, text);
+        }
+        String ifExpected = OF_ID + " and " + column + " = ?";
+        return text.isEmpty()
+                ? write("delete from " + table + ifExpected, namespace, id, expected)
+                : write("update " + table + " set " + column + " = ?" + ifExpected, text, namespace, id, expected);
+    }
+
+    private String upsert() {
+        return "insert into " + table + " as known (namespace, id, " + column + ") values (?, ?::uuid, ?)"
+                + " on conflict (namespace, id) do update set " + column + " = excluded." + column;
+    }
+
+    private boolean write(String sql, Object... parameters) throws SQLException {
+        return Query.durably(connection, lockMillis, sql, parameters) > 0;
+    }
+}
