@@ -9,6 +9,11 @@ module dev.highlander.core {
     exports dev.highlander.lock;
     exports dev.highlander.spi;
     exports dev.highlander.supervisor;
+    exports dev.highlander.internal.access to
+            dev.highlander.jdbc,
+            dev.highlander.page,
+            dev.highlander.postgres,
+            dev.highlander.store;
     exports dev.highlander.internal.job.record to
             dev.highlander.page;
     exports dev.highlander.internal.job.request to

@@ -1,11 +1,13 @@
 package dev.highlander;
 
+import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.RunNow;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
+import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.NodeRuntime;
@@ -34,6 +36,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.StuckChildException;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
 import dev.highlander.spi.PodLabel;
@@ -388,14 +391,19 @@ public final class Highlander implements AutoCloseable {
     public Receipt request(Request request) throws InterruptedException {
         Objects.requireNonNull(request, "request");
         refuseIfClosed();
-        return request.action() == Request.Action.RUN_NOW
-                ? RunNow.request(request, locks, runtime.jobs().open(), asker())
-                : Requester.request(request, locks, asker());
+        try (Access access = NodeAccess.of(locks)) {
+            return request.action() == Request.Action.RUN_NOW
+                    ? RunNow.request(request, access, runtime.jobs().open(), asker())
+                    : Requester.with(
+                            access, asker(), requester -> requester.request(request, DirectorySnapshot.of(access)));
+        }
     }
 
     private Compliance comply(Request request) throws InterruptedException {
         refuseIfClosed();
-        return Requester.comply(request, locks, asker());
+        try (Access access = NodeAccess.of(locks)) {
+            return Requester.with(access, asker(), requester -> requester.comply(request, Optional.of(access.keys())));
+        }
     }
 
     /**
@@ -571,7 +579,9 @@ public final class Highlander implements AutoCloseable {
      */
     public List<JobStatus> history() throws InterruptedException {
         refuseIfClosed();
-        return History.read(locks, jobs(), Optional.empty()).jobsWithGapsLogged();
+        try (Access access = NodeAccess.of(locks)) {
+            return History.read(access, jobs(), Optional.empty()).jobsWithGapsLogged();
+        }
     }
 
     /** Runs {@code child} on one node at a time, under the key that is its id. */
@@ -652,8 +662,9 @@ public final class Highlander implements AutoCloseable {
      */
     public Status status() throws InterruptedException {
         refuseIfClosed();
-        Visitors.firstCondition(locks); // The first node creates the tables, and a peer has to open its port.
-        return StatusReader.read(locks).status();
+        try (Access access = NodeAccess.of(locks)) {
+            return StatusReader.read(access, false).status();
+        }
     }
 
     /**

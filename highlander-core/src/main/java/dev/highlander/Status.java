@@ -4,6 +4,7 @@ import dev.highlander.internal.status.StatusReader;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
@@ -39,6 +40,8 @@ public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills
     public static Status of(LockSettings settings) throws InterruptedException {
         Objects.requireNonNull(settings, "settings");
         LockService service = LockServices.of(Context.PLAIN).find(settings);
-        return StatusReader.read(service, service.keyDirectory(), false).status();
+        try (Access access = service.visit()) {
+            return StatusReader.read(access, false).status();
+        }
     }
 }

@@ -43,6 +43,7 @@ class ArchitectureTest {
     private static final String PLACEMENT = "dev.highlander.internal.placement";
     private static final String REQUEST = "dev.highlander.internal.request";
     private static final String STATUS = "dev.highlander.internal.status";
+    private static final String ACCESS = "dev.highlander.internal.access";
     private static final String SHARED = "dev.highlander.internal.shared";
     private static final String FILES = "dev.highlander.internal.files";
     private static final String CHILDREN = "dev.highlander.internal.supervisor";
@@ -52,7 +53,16 @@ class ArchitectureTest {
 
     /** The packages above the locks, from the top down. */
     private static final List<String> FLOORS = List.of(
-            SINGLETON, JOB + ".request", JOB, JOB + ".schedule", JOB + ".record", STATUS, REQUEST, PLACEMENT, LOCATION);
+            SINGLETON,
+            JOB + ".request",
+            JOB,
+            JOB + ".schedule",
+            JOB + ".record",
+            STATUS,
+            REQUEST,
+            PLACEMENT,
+            LOCATION,
+            ACCESS);
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
@@ -188,6 +198,7 @@ class ArchitectureTest {
                 .containsOnly(
                         TOP,
                         TOP + ".internal.log",
+                        ACCESS,
                         LOCK,
                         LOCK_KIT,
                         SUPERVISOR,

@@ -10,6 +10,7 @@ import dev.highlander.cli.place.Place;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.LocksUnavailableException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -132,10 +133,8 @@ final class LogsCommand extends PlaceCommand {
                     .findFirst()
                     .map(run -> new Start(run.node(), OptionalLong.of(run.token()), run.began()));
         }
-        return place.keys().stream()
-                .filter(entry -> place.isAbout(key, entry))
-                .flatMap(entry -> entry.holder().stream())
-                .findFirst()
+        return place.held(key)
+                .flatMap(KeyDirectory.Entry::holder)
                 .map(holder -> new Start(holder.node(), holder.token(), Optional.empty()));
     }
 

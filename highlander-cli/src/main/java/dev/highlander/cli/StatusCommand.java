@@ -10,6 +10,7 @@ import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.cli.report.StatusWatch;
 import dev.highlander.lock.Key;
+import dev.highlander.spi.Access;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -77,10 +78,12 @@ final class StatusCommand extends PlaceCommand {
                     + " Give both or neither.");
         }
         Place place = place();
-        StatusSource source = () -> place.glance(Optional.ofNullable(key));
         if (watch) {
-            new StatusWatch(source, where.namespace(), form(), out, err, Instant::now)
-                    .run(interval == null ? INTERVAL : interval);
+            try (Access access = place.visit()) {
+                StatusSource source = () -> Place.glance(access, Optional.ofNullable(key));
+                new StatusWatch(source, where.namespace(), form(), out, err, Instant::now)
+                        .run(interval == null ? INTERVAL : interval);
+            }
             return ExitStatus.OK;
         }
         Look look = place.overview(Optional.ofNullable(key));

@@ -57,10 +57,7 @@ final class WhereCommand extends PlaceCommand {
             throw FailedException.usage("Both --only-address and --json are given. Give one of them.");
         }
         Place place = place();
-        Optional<StatusSource.Row> holder = place.keys().stream()
-                .filter(entry -> entry.holder().isPresent() && place.isAbout(wanted, entry))
-                .map(StatusSource.Row::of)
-                .findFirst();
+        Optional<StatusSource.Row> holder = place.held(wanted).map(StatusSource.Row::of);
         if (holder.isEmpty()) {
             return none("no node holds the key " + PrintableText.of(wanted.toString()) + " in the namespace "
                     + where.namespace().name());

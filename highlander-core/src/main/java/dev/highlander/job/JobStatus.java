@@ -4,6 +4,7 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
@@ -58,7 +59,9 @@ public record JobStatus(
      */
     public static List<JobStatus> allOf(LockSettings settings) throws InterruptedException {
         LockService service = LockServices.of(Context.PLAIN).find(Objects.requireNonNull(settings, "settings"));
-        return History.read(service, service.keyDirectory()).jobsWithGapsLogged();
+        try (Access access = service.visit()) {
+            return History.read(access, List.of(), Optional.empty()).jobsWithGapsLogged();
+        }
     }
 
     /** Names this job for people: {@code key/name}, or only the name if it equals the key. */

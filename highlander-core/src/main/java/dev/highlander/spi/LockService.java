@@ -6,7 +6,6 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
-import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
@@ -19,10 +18,8 @@ import java.util.function.Function;
  * One namespace of the lock service at one URL. This object holds no resources. Its {@code toString()} names the service for
  * people, without secrets: "Postgres at db.example", for example.
  *
- * <p>This object serves nodes by {@link #open}, and <em>visitors</em> by {@link #keyDirectory}, {@link #notes} and
- * {@link #visit}. A visitor is a program that claims nothing, such as {@code highlander status}. By default, a visitor connects
- * as a node with the default lease for a moment. Override these methods if connecting a node leaves traces, or if all nodes must
- * have the same lease. A visitor's calls block, and throw {@link LocksUnavailableException} if the lock service can't be asked.
+ * <p>This object serves nodes by {@link #open}, and <em>visitors</em> by {@link #visit()}. A visitor is a program that claims
+ * nothing, such as {@code highlander status}.
  */
 public interface LockService {
     /**
@@ -69,51 +66,73 @@ public interface LockService {
     }
 
     /**
-     * Whether sending a text takes the same kind of right as storing a note. If so, all drains and pauses are in the notes,
-     * and a visitor reads the status without asking the nodes.
-     */
-    default boolean guardsTextsLikeNotes() {
-        return false;
-    }
-
-    /**
-     * Lists the keys for a visitor. One directory may be read many times.
+     * Returns an access for a visitor, without connecting. The caller closes it.
      *
-     * <p>Reading throws {@link UnsupportedOperationException} if the nodes have no {@link Locks#keyDirectory()}.
+     * <p>By default, each use of the access connects a node with the default lease for a moment. Override this method if that is
+     * expensive or leaves traces, or if all nodes must have the same lease. An override must use neither this default nor those of the
+     * deprecated methods, because they would call it again.
      */
-    default KeyDirectory keyDirectory() {
-        return () -> {
-            try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
-                return Visitors.keyDirectory(locks).read();
-            }
-        };
-    }
-
-    /** Reads all {@linkplain Notes notes} for a visitor, by their ids. Empty if this lock service keeps none. */
-    default Optional<Map<String, String>> notes() throws InterruptedException {
-        try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
-            return Visitors.notes(locks);
-        }
-    }
-
-    /**
-     * Lets a visitor use the records of jobs, which are valid until {@code work} returns. A visitor uses a place that exists, even if
-     * its own settings do not ask for one or it may only read there. It makes no place.
-     */
-    default <T> T visitJobRecords(Function<JobRecords, T> work) throws InterruptedException {
-        try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
-            return work.apply(locks.jobRecords());
-        }
+    default Access visit() {
+        return new DefaultAccess(this);
     }
 
     /**
      * Lets a visitor exchange messages with the nodes.
      *
-     * @throws UnsupportedOperationException if the nodes have no {@link Locks#messages()}
+     * @deprecated Use {@link Access#withMessages} of {@link #visit()}.
      */
+    @Deprecated(since = "0.4.0")
     default <T> T visit(Visit<T> visit) throws InterruptedException {
-        try (Locks locks = Visitors.reached(open(Node.here(), defaultLease()))) {
-            return visit.with(Visitors.messages(locks), locks.notes(), Duration.ofSeconds(2));
+        try (Access access = DefaultAccess.behind(this)) {
+            return access.withMessages(visit);
+        }
+    }
+
+    /**
+     * Whether sending a text takes the same kind of right as storing a note.
+     *
+     * @deprecated Use {@link Access#storesAllRequests} of {@link #visit()}.
+     */
+    @Deprecated(since = "0.4.0")
+    default boolean guardsTextsLikeNotes() {
+        try (Access access = DefaultAccess.behind(this)) {
+            return access.storesAllRequests();
+        }
+    }
+
+    /**
+     * Lists the keys for a visitor. One directory may be read many times.
+     *
+     * @deprecated Use {@link Access#keys} of {@link #visit()}.
+     */
+    @Deprecated(since = "0.4.0")
+    default KeyDirectory keyDirectory() {
+        try (Access access = DefaultAccess.behind(this)) {
+            return access.keys();
+        }
+    }
+
+    /**
+     * Reads all {@linkplain Notes notes} for a visitor, by their ids. Empty if this lock service keeps none.
+     *
+     * @deprecated Use {@link Access#notes} of {@link #visit()}.
+     */
+    @Deprecated(since = "0.4.0")
+    default Optional<Map<String, String>> notes() throws InterruptedException {
+        try (Access access = DefaultAccess.behind(this)) {
+            return access.notes();
+        }
+    }
+
+    /**
+     * Lets a visitor use the records of jobs, which are valid until {@code work} returns.
+     *
+     * @deprecated Use {@link Access#withJobRecords} of {@link #visit()}.
+     */
+    @Deprecated(since = "0.4.0")
+    default <T> T visitJobRecords(Function<JobRecords, T> work) throws InterruptedException {
+        try (Access access = DefaultAccess.behind(this)) {
+            return access.withJobRecords(work);
         }
     }
 

@@ -69,10 +69,12 @@ public final class Visitors {
         if (locks.messages().isEmpty() && locks.condition().phase() == Condition.Phase.REFUSED) {
             throw unavailable(locks);
         }
-        return locks.messages()
-                .orElseThrow(
-                        () -> new UnsupportedOperationException(
-                                "This lock service carries no messages, so other nodes can't be asked. Stop or start the node instead, or use another lock service."));
+        return locks.messages().orElseThrow(Visitors::noMessages);
+    }
+
+    static UnsupportedOperationException noMessages() {
+        return new UnsupportedOperationException(
+                "This lock service carries no messages, so other nodes can't be asked. Stop or start the node instead, or use another lock service.");
     }
 
     /**

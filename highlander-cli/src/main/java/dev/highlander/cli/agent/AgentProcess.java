@@ -115,7 +115,7 @@ public final class AgentProcess {
     }
 
     private void serve(Port port, Highlander highlander, AgentPage state, MetricsPage metrics) {
-        PlaceSource source = new PlaceSource(parts.place().copy(), outputs, Optional.of(highlander));
+        PlaceSource source = new PlaceSource(parts.place(), outputs, Optional.of(highlander));
         Page page = port.access.page(source, parts.namespace(), Page.LINGER_OF_NODE);
         port.server.add(port.access.routes(page, port.server));
         port.server.show(state, metrics);

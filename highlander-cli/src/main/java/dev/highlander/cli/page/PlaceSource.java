@@ -7,11 +7,11 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.place.Place;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Node;
 import dev.highlander.page.internal.Source;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.OutputStore;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -24,13 +24,13 @@ import java.util.function.Supplier;
  */
 public record PlaceSource(Place place, OutputStore folder, Optional<Highlander> agent) implements Source {
     @Override
-    public KeyDirectory directory() {
-        return ask(place::directory);
+    public Access open() {
+        return ask(place::visit);
     }
 
     @Override
-    public Reading read() {
-        return ask(place::reading);
+    public Reading read(Access access) {
+        return ask(() -> Place.reading(access));
     }
 
     @Override
@@ -44,13 +44,12 @@ public record PlaceSource(Place place, OutputStore folder, Optional<Highlander> 
         if (agent.isPresent() && request.action() == Request.Action.RUN_NOW) {
             return agent.get().request(request);
         }
-        return ask(
-                () -> place.copy().request(request, "the page on " + Node.here().lastingName(), false));
+        return ask(() -> place.request(request, "the page on " + Node.here().lastingName(), false));
     }
 
     @Override
     public Optional<LastOutput> output(Key key, String job) {
-        return ask(() -> place.copy().output(key)).or(() -> LastOutput.read(folder, key));
+        return ask(() -> place.output(key)).or(() -> LastOutput.read(folder, key));
     }
 
     private static <T> T ask(Supplier<T> question) {

@@ -18,10 +18,9 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.LocksUnavailableException;
-import dev.highlander.lock.Node;
 import dev.highlander.page.internal.Picture;
 import dev.highlander.page.internal.Source;
-import dev.highlander.spi.LockService;
+import dev.highlander.spi.Access;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +37,7 @@ import java.util.stream.Stream;
 final class Overview {
     private static final int MOST_CALLS = 3;
 
-    private final LockService service;
+    private final Access access;
     private final KeyDirectory directory;
     private final StatusReader reader;
     private final Status status;
@@ -48,10 +47,10 @@ final class Overview {
     private List<ClaimsMessage> claims = List.of();
     private boolean storesRuns;
 
-    Overview(LockService service, KeyDirectory directory, StatusReader reader, Optional<Key> only) {
-        this.service = service;
-        this.directory = directory;
-        this.reader = reader;
+    Overview(Access access, boolean quickly, Optional<Key> only) throws InterruptedException {
+        this.access = access;
+        this.directory = access.keys();
+        this.reader = StatusReader.read(access, quickly);
         this.status = reader.status();
         this.only = only;
         this.gaps = new ArrayList<>(status.gaps());
@@ -87,18 +86,18 @@ final class Overview {
         Optional<History> history = Optional.empty();
         JobFiles files = JobFiles.NONE;
         try {
-            history = Optional.of(History.readStored(service));
+            history = Optional.of(History.readStored(access));
         } catch (LocksUnavailableException | UnsupportedOperationException e) {
             add("The jobs can't be read. " + e.getMessage());
         }
-        boolean asksFreely = !service.guardsTextsLikeNotes();
+        boolean asksFreely = !access.storesAllRequests();
         try {
             if (asksFreely
                     || !further.isEmpty()
                     || history.filter(History::hasAgents).isPresent()) {
                 DirectorySnapshot snapshot = reader.snapshot();
-                List<Listing> listings = service.visit((nodes, notes, patience) ->
-                        listings(new Requester(nodes, notes, "", Node.here().name(), patience), snapshot, further));
+                List<Listing> listings =
+                        Requester.with(access, "", requester -> listings(requester, snapshot, further));
                 files = JobFiles.of(listings, held(), only);
                 if (listings.isEmpty()
                         && held().isEmpty()
@@ -106,7 +105,7 @@ final class Overview {
                     add("No agent answers. If none is running, their jobs do not run either.");
                 }
                 if (asksFreely && history.isPresent() && lacksRecords(history.get(), files)) {
-                    history = Optional.of(History.read(service, directory, Optional.of(snapshot)));
+                    history = Optional.of(History.read(access, List.of(), Optional.of(snapshot)));
                 }
             }
         } catch (UnsupportedOperationException e) {

@@ -12,10 +12,8 @@ import dev.highlander.internal.job.request.RunNow;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.KeyList;
 import dev.highlander.internal.request.Requester;
-import dev.highlander.internal.status.StatusReader;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocalLocks;
@@ -25,6 +23,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Subscription;
 import dev.highlander.page.internal.Source;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockService.Visit;
@@ -36,7 +35,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The lock service that the options name. Each of its failures becomes a {@link FailedException} with an exit status. */
 public final class Place {
@@ -47,11 +45,14 @@ public final class Place {
     private final Namespace namespace;
     private final LockService service;
     private final Drivers drivers;
-    private @Nullable KeyDirectory directory;
 
     /** A call that contacts the lock service. */
     interface Call<T> {
         T call() throws InterruptedException;
+    }
+
+    private interface Question<T> {
+        T ask(Access access) throws InterruptedException;
     }
 
     Place(String kind, Namespace namespace, LockService service, Drivers drivers) {
@@ -59,11 +60,6 @@ public final class Place {
         this.namespace = namespace;
         this.service = service;
         this.drivers = drivers;
-    }
-
-    /** Returns a place for another thread. A key directory may cache its readings, and is not thread-safe. */
-    public Place copy() {
-        return new Place(kind, namespace, service, drivers);
     }
 
     /** Returns the lease that the options give, or else the lock service's default. */
@@ -137,14 +133,14 @@ public final class Place {
 
     /** Lets {@code visit} exchange messages with the nodes. */
     public <T> T talk(Visit<T> visit) {
-        return ask(() -> service.visit(visit));
+        return ask(access -> access.withMessages(visit));
     }
 
     /** Like {@code talk}, but returns {@code otherwise} if the lock service carries no messages. */
     public <T> T talkOr(T otherwise, Visit<T> visit) {
-        return ask(() -> {
+        return ask(access -> {
             try {
-                return service.visit(visit);
+                return access.withMessages(visit);
             } catch (UnsupportedOperationException e) {
                 return otherwise;
             }
@@ -153,45 +149,45 @@ public final class Place {
 
     /** Sends an operator's request, and waits for its effect. A drain that {@code hurries} also stops the scheduled runs of agents. */
     public Receipt request(Request request, String asker, boolean hurries) {
-        DirectorySnapshot snapshot = ask(() -> DirectorySnapshot.of(directory()));
-        return talk((nodes, notes, patience) -> {
-            Requester requester = new Requester(nodes, notes, asker, Node.here().name(), patience);
-            Subscription hurry = hurries ? Hurry.repeat(nodes, request.name()) : () -> {};
-            try (hurry) {
-                return request.action() == Request.Action.RUN_NOW
-                        ? RunNow.request(request, service, requester, snapshot)
-                        : requester.request(request, snapshot);
+        return ask(access -> {
+            if (request.action() == Request.Action.RUN_NOW) {
+                return RunNow.request(request, access, List.of(), asker);
             }
+            DirectorySnapshot snapshot = DirectorySnapshot.of(access);
+            return Requester.with(access, asker, requester -> {
+                Subscription hurry = hurries ? Hurry.repeat(requester.nodes(), request.name()) : () -> {};
+                try (hurry) {
+                    return requester.request(request, snapshot);
+                }
+            });
         });
     }
 
-    /** Lists the keys that are held or wanted. */
-    public List<Entry> keys() {
-        return ask(() -> KeyList.read(directory(), false));
-    }
-
-    private StatusReader status(boolean quickly) {
-        return ask(() -> StatusReader.read(service, directory(), quickly));
+    /** Finds the entry of {@code key}, if a node holds it. Postgres shows only a key's number if its holder does not answer. */
+    public Optional<Entry> held(Key key) {
+        return ask(access -> KeyList.read(access.keys(), false).stream()
+                .filter(entry -> entry.holder().isPresent() && access.keys().isListedAs(key, entry.key()))
+                .findFirst());
     }
 
     /** Reads the jobs from the store, and from the nodes that store nothing. */
     public History history() {
-        return ask(() -> History.read(service, directory()));
+        return ask(access -> History.read(access, List.of(), Optional.empty()));
     }
 
     /** Reads the keys and the standstills for a caller that polls. A slow holder may be shown as silent. */
-    public Look glance(Optional<Key> only) {
-        return new Overview(service, directory(), status(true), only).keys();
+    public static Look glance(Access access, Optional<Key> only) {
+        return translated(() -> new Overview(access, true, only).keys());
     }
 
     /** Reads the keys, the standstills, the jobs and the files of the agents. This asks the nodes, and may take some seconds. */
     public Look overview(Optional<Key> only) {
-        return ask(new Overview(service, directory(), status(false), only)::all);
+        return ask(access -> new Overview(access, false, only).all());
     }
 
     /** Reads the same as {@link #overview}, for the page. */
-    public Source.Reading reading() {
-        return ask(new Overview(service, directory(), status(false), Optional.empty())::reading);
+    public static Source.Reading reading(Access access) {
+        return translated(() -> new Overview(access, false, Optional.empty()).reading());
     }
 
     /** Reads the last output of an agent's job. Empty if none is stored. Fails if this role may not read output. */
@@ -199,27 +195,20 @@ public final class Place {
         if (service.isPeerToPeer()) { // it stores nothing, and a visit takes seconds
             return Optional.empty();
         }
-        return ask(() -> service.visitJobRecords(
+        return ask(access -> access.withJobRecords(
                 records -> OutputStore.beside(records).flatMap(store -> LastOutput.read(store, key))));
     }
 
-    /** Whether {@code entry} is about {@code key}. Postgres shows only a key's number if its holder does not answer. */
-    public boolean isAbout(Key key, Entry entry) {
-        return directory().isListedAs(key, entry.key());
-    }
-
-    /** Reuses one key directory, because it may cache its last reading. */
-    public KeyDirectory directory() {
-        if (directory == null) {
-            drivers.loadJdbcDriver();
-            directory = service.keyDirectory();
-        }
-        return directory;
-    }
-
-    private <T> T ask(Call<T> question) {
+    /** Opens an access for a caller that polls, so that its readings share their connections. The caller closes it. */
+    public Access visit() {
         drivers.loadJdbcDriver();
-        return translated(question);
+        return translated(service::visit);
+    }
+
+    private <T> T ask(Question<T> question) {
+        try (Access access = visit()) {
+            return translated(() -> question.ask(access));
+        }
     }
 
     static <T> T translated(Call<T> call) {

@@ -12,6 +12,7 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.Visitors;
@@ -47,57 +48,67 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
     }
 
     @Override
-    public boolean guardsTextsLikeNotes() {
-        return true;
+    public Access visit() {
+        return new Visitor();
     }
 
-    @Override
-    public KeyDirectory keyDirectory() {
-        return new KeyDirectory() {
-            @Override
-            public List<Entry> read() throws InterruptedException {
-                try (Locks locks = open(Node.here(), defaultLease())) {
-                    return Visitors.keyDirectory(locks).read();
-                }
-            }
-
-            @Override
-            public Roster roster() throws InterruptedException {
-                try (Locks locks = open(Node.here(), defaultLease())) {
-                    return Visitors.keyDirectory(locks).roster();
-                }
-            }
-        };
-    }
-
-    @Override
-    public Optional<Map<String, String>> notes() throws InterruptedException {
-        try (Locks locks = open(Node.here(), defaultLease())) {
-            return locks.notes().orElseThrow().load().toCompletableFuture().get();
-        } catch (ExecutionException e) {
-            throw new LocksUnavailableException(
-                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+    /** Opens the directory for each call, because there is no connection to keep. */
+    private final class Visitor implements Access {
+        @Override
+        public boolean storesAllRequests() {
+            return true;
         }
-    }
 
-    @Override
-    public <T> T visitJobRecords(Function<JobRecords, T> work) {
-        Node visitor = Node.here();
-        try (LocalLocks locks = open(visitor, defaultLease())) {
-            return work.apply(new LocalJobRecords(locks.directory(), namespace, visitor.run(), true));
+        @Override
+        public KeyDirectory keys() {
+            return new KeyDirectory() {
+                @Override
+                public List<Entry> read() throws InterruptedException {
+                    try (Locks locks = open(Node.here(), defaultLease())) {
+                        return Visitors.keyDirectory(locks).read();
+                    }
+                }
+
+                @Override
+                public Roster roster() throws InterruptedException {
+                    try (Locks locks = open(Node.here(), defaultLease())) {
+                        return Visitors.keyDirectory(locks).roster();
+                    }
+                }
+            };
         }
-    }
 
-    @Override
-    public <T> T visit(Visit<T> visit) throws InterruptedException {
-        Node visitor = Node.here();
-        try (LocalLocks locks = open(visitor, defaultLease())) {
-            Optional<Problem> denied = new MessageFolder(locks.directory(), namespace, visitor.run()).problem();
-            if (denied.isPresent()) {
-                throw new LocksUnavailableException(denied.get().toString(), null);
+        @Override
+        public Optional<Map<String, String>> notes() throws InterruptedException {
+            try (Locks locks = open(Node.here(), defaultLease())) {
+                return locks.notes().orElseThrow().load().toCompletableFuture().get();
+            } catch (ExecutionException e) {
+                throw new LocksUnavailableException(
+                        String.valueOf(
+                                Objects.requireNonNullElse(e.getCause(), e).getMessage()),
+                        e);
             }
-            Messages nodes = Visitors.messages(locks);
-            return visit.with(nodes, locks.notes(), nodes.answerTime().orElseThrow());
+        }
+
+        @Override
+        public <T> T withJobRecords(Function<JobRecords, T> work) {
+            Node visitor = Node.here();
+            try (LocalLocks locks = open(visitor, defaultLease())) {
+                return work.apply(new LocalJobRecords(locks.directory(), namespace, visitor.run(), true));
+            }
+        }
+
+        @Override
+        public <T> T withMessages(Visit<T> exchange) throws InterruptedException {
+            Node visitor = Node.here();
+            try (LocalLocks locks = open(visitor, defaultLease())) {
+                Optional<Problem> denied = new MessageFolder(locks.directory(), namespace, visitor.run()).problem();
+                if (denied.isPresent()) {
+                    throw new LocksUnavailableException(denied.get().toString(), null);
+                }
+                Messages nodes = Visitors.messages(locks);
+                return exchange.with(nodes, locks.notes(), nodes.answerTime().orElseThrow());
+            }
         }
     }
 

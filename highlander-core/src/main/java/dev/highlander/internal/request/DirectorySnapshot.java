@@ -7,8 +7,8 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.Roster;
-import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.spi.Access;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
             List::of, List.of(), new Roster(Optional.empty(), Set.of(), Set.of()), Optional.empty());
 
     /** Throws {@link LocksUnavailableException} if the lock service can't be asked. */
-    public static DirectorySnapshot of(KeyDirectory directory) throws InterruptedException {
+    private static DirectorySnapshot of(KeyDirectory directory) throws InterruptedException {
         try {
             return new DirectorySnapshot(
                     directory, KeyList.read(directory, false), directory.roster(), Optional.empty());
@@ -36,9 +36,12 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
         }
     }
 
-    /** Surveys for a node. A failure becomes the {@link #gap}. */
-    public static DirectorySnapshot of(Locks locks) throws InterruptedException {
-        return of(locks.keyDirectory());
+    /**
+     * In a node, a failure becomes the {@link #gap}, because the node's own connection may still work. A visitor gets the {@link
+     * LocksUnavailableException}.
+     */
+    public static DirectorySnapshot of(Access access) throws InterruptedException {
+        return access.node().isPresent() ? attempt(access.keys()) : of(access.keys());
     }
 
     static DirectorySnapshot of(Optional<KeyDirectory> directory) throws InterruptedException {

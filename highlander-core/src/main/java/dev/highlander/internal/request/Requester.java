@@ -23,9 +23,10 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
+import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
-import dev.highlander.spi.Visitors;
+import dev.highlander.spi.Access;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,26 +54,22 @@ import java.util.stream.Stream;
 public record Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience) {
     private static final Duration LONGEST = Duration.ofMinutes(1);
 
-    public static Requester of(Locks locks, String asker) {
-        Messages nodes = Visitors.messages(locks);
-        Duration patience = nodes.answerTime().orElse(Duration.ofNanos(MoveMachine.ANSWER_NANOS));
-        return new Requester(nodes, locks.notes(), asker, locks.node().name(), patience);
+    public interface Work<T> {
+        T with(Requester requester) throws InterruptedException;
     }
 
-    /** Sends the request of a node. */
-    public static Receipt request(Request request, Locks locks, String asker) throws InterruptedException {
-        Requester requester = of(locks, asker);
-        Visitors.firstCondition(locks);
-        return requester.request(request, DirectorySnapshot.of(locks));
+    /** Gives {@code work} a requester that is valid until it returns. */
+    public static <T> T with(Access access, String asker, Work<T> work) throws InterruptedException {
+        return access.withMessages(
+                (nodes, notes, patience) -> work.with(new Requester(nodes, notes, asker, self(access), patience)));
     }
 
-    /** Like {@link #request(Request, Locks, String)}, with the result and the exception that 0.2.0 has released. */
-    public static Compliance comply(Request request, Locks locks, String asker) throws InterruptedException {
-        Requester requester = of(locks, asker);
-        Visitors.firstCondition(locks);
-        return requester.comply(request, locks.keyDirectory());
+    /** Returns the name of the node that {@code access} belongs to, or else that of this process. */
+    public static String self(Access access) {
+        return access.node().map(Locks::node).orElseGet(Node::here).name();
     }
 
+    /** Like {@link #request}, with the result and the exception that 0.2.0 has released. */
     public Compliance comply(Request request, Optional<KeyDirectory> directory) throws InterruptedException {
         try {
             Receipt receipt = request(request, DirectorySnapshot.of(directory));

@@ -16,12 +16,9 @@ import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
-import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
-import dev.highlander.lock.Node;
-import dev.highlander.spi.LockService;
-import dev.highlander.spi.Visitors;
+import dev.highlander.spi.Access;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,43 +39,28 @@ public final class StatusReader {
     private @Nullable DirectorySnapshot snapshot;
     private @Nullable LivingNodes livingNodes;
 
-    private interface Call<T> {
-        T call() throws InterruptedException;
-    }
-
     private StatusReader(KeyDirectory directory, boolean quickly) throws InterruptedException {
         this.directory = directory;
         this.keys = KeyList.read(directory, quickly);
     }
 
     /**
-     * Reads the status for a visitor.
+     * Reads the status.
      *
      * @param quickly whether the caller polls, and so prefers a {@linkplain KeyDirectory#glance glance}
      */
-    public static StatusReader read(LockService service, KeyDirectory directory, boolean quickly)
-            throws InterruptedException {
-        StatusReader reader = new StatusReader(directory, quickly);
-        if (!reader.readStore(service::notes) || !service.guardsTextsLikeNotes()) {
-            reader.askNodes(() -> service.visit((nodes, notes, patience) ->
-                    reader.callRoll(new Requester(nodes, notes, "", Node.here().name(), patience))));
+    public static StatusReader read(Access access, boolean quickly) throws InterruptedException {
+        StatusReader reader = new StatusReader(access.keys(), quickly);
+        if (!reader.readStore(access) || !access.storesAllRequests()) {
+            reader.askNodes(access);
         }
         return reader;
     }
 
-    /** Reads the status for a node. */
-    public static StatusReader read(Locks locks) throws InterruptedException {
-        StatusReader reader = new StatusReader(Visitors.keyDirectory(locks), false);
-        Optional<StoredRequests> store = locks.notes().map(StoredRequests::new);
-        reader.readStore(() -> store.isPresent() ? store.get().read() : Optional.empty());
-        reader.askNodes(() -> reader.callRoll(Requester.of(locks, "")));
-        return reader;
-    }
-
     /** Returns false if the lock service has no place for notes. */
-    private boolean readStore(Call<Optional<Map<String, String>>> reading) throws InterruptedException {
+    private boolean readStore(Access access) throws InterruptedException {
         try {
-            Optional<Map<String, String>> notes = reading.call();
+            Optional<Map<String, String>> notes = access.notes();
             KnownStandstills known = KnownStandstills.in(StoredRequests.recordsIn(notes.orElse(Map.of())));
             standstills.putAll(known.byId());
             if (!known.unreadable().isEmpty()) {
@@ -93,9 +75,11 @@ public final class StatusReader {
         }
     }
 
-    private void askNodes(Call<Answers> asking) throws InterruptedException {
+    private void askNodes(Access access) throws InterruptedException {
         try {
-            for (Standstill what : asking.call().standstills()) {
+            DirectorySnapshot snapshot = snapshot();
+            Answers answers = Requester.with(access, "", requester -> callRoll(requester, snapshot));
+            for (Standstill what : answers.standstills()) {
                 standstills.putIfAbsent(Subject.of(what).id(), what);
             }
         } catch (UnsupportedOperationException e) {
@@ -105,8 +89,7 @@ public final class StatusReader {
         }
     }
 
-    private Answers callRoll(Requester requester) throws InterruptedException {
-        DirectorySnapshot snapshot = snapshot();
+    private Answers callRoll(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
         Answers answers = question(requester, snapshot);
         if (answers.cutOff()) {
             throw new LocksUnavailableException(Sentences.CUT_OFF, null);

@@ -94,7 +94,8 @@ final class OtherUser implements AutoCloseable {
             case "record" -> record(locks.jobRecords());
             case "history" ->
                 new FileService(Namespace.DEFAULT, locks.directory())
-                        .visitJobRecords(records -> records.absence()
+                        .visit()
+                        .withJobRecords(records -> records.absence()
                                 .map(Condition.Problem::code)
                                 .orElseGet(() -> records.readAll().getOrDefault(NOTE, "")));
             case "say" -> say(locks.directory());
@@ -126,7 +127,7 @@ final class OtherUser implements AutoCloseable {
     }
 
     private static String say(Path directory) throws InterruptedException {
-        return new FileService(Namespace.DEFAULT, directory).visit((nodes, notes, patience) -> {
+        return new FileService(Namespace.DEFAULT, directory).visit().withMessages((nodes, notes, patience) -> {
             CompletableFuture<String> heard = new CompletableFuture<>();
             nodes.listen(heard::complete);
             nodes.send("heard");

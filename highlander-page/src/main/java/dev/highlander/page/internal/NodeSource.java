@@ -5,6 +5,7 @@ import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.Status;
+import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.request.ClaimsMessage;
@@ -14,11 +15,10 @@ import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.OutputStore;
-import dev.highlander.spi.Visitors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,22 +28,21 @@ import java.util.Optional;
 /** Reads through the connection of an application's node. */
 public record NodeSource(Highlander highlander) implements Source {
     @Override
-    public KeyDirectory directory() {
-        return Visitors.keyDirectory(highlander.locks());
+    public Access open() throws InterruptedException {
+        return NodeAccess.of(highlander.locks());
     }
 
     @Override
-    public Reading read() throws InterruptedException {
-        Visitors.firstCondition(highlander.locks());
-        StatusReader reader = StatusReader.read(highlander.locks());
+    public Reading read(Access access) throws InterruptedException {
+        StatusReader reader = StatusReader.read(access, false);
         Status status = reader.status();
         List<String> gaps = new ArrayList<>(status.gaps());
         List<JobStatus> jobs = highlander.jobs();
         boolean stored = jobs.stream().anyMatch(JobStatus::stored);
 
         try {
-            History history = History.read(highlander.locks(), jobs, Optional.of(reader.snapshot()))
-                    .only(Optional.empty(), Optional.empty());
+            History history =
+                    History.read(access, jobs, Optional.of(reader.snapshot())).only(Optional.empty(), Optional.empty());
             jobs = history.jobs();
             stored = history.stored();
 
@@ -53,7 +52,7 @@ public record NodeSource(Highlander highlander) implements Source {
         }
         Map<Key, Declared> declared = new HashMap<>();
         highlander.singletons().forEach(own -> declared.put(own.key(), Declared.PLAIN));
-        List<ClaimsMessage> claims = claims(reader.snapshot(), gaps);
+        List<ClaimsMessage> claims = claims(access, reader.snapshot(), gaps);
         return new Reading(
                 new Status(status.keys(), status.standstills(), gaps),
                 jobs,
@@ -64,11 +63,14 @@ public record NodeSource(Highlander highlander) implements Source {
                 List.of());
     }
 
-    private List<ClaimsMessage> claims(DirectorySnapshot snapshot, List<String> gaps) throws InterruptedException {
+    private static List<ClaimsMessage> claims(Access access, DirectorySnapshot snapshot, List<String> gaps)
+            throws InterruptedException {
         try {
-            return ClaimsMessage.in(Requester.of(highlander.locks(), "")
-                    .poll(List.of(ClaimsMessage.QUESTION), snapshot, Optional.empty())
-                    .texts());
+            Requester.Poll poll = Requester.with(
+                    access,
+                    "",
+                    requester -> requester.poll(List.of(ClaimsMessage.QUESTION), snapshot, Optional.empty()));
+            return ClaimsMessage.in(poll.texts());
         } catch (LocksUnavailableException | UnsupportedOperationException e) {
             gaps.add("The nodes can't be asked for their failures. " + e.getMessage());
             return List.of();

@@ -8,9 +8,9 @@ import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.spi.Access;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,9 +20,10 @@ import java.util.Optional;
  * {@link UnsupportedOperationException} with a remedy. Requests and output are asked for on other threads than readings.
  */
 public interface Source {
-    KeyDirectory directory();
+    /** Opens the access for a series of readings. The caller closes it. */
+    Access open() throws InterruptedException;
 
-    Reading read() throws InterruptedException;
+    Reading read(Access access) throws InterruptedException;
 
     Receipt request(Request request) throws InterruptedException;
 

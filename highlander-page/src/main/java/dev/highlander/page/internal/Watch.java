@@ -5,6 +5,7 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.page.internal.Picture.Site;
 import dev.highlander.page.internal.Source.Reading;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.TermHistory;
 import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Duration;
@@ -25,6 +26,8 @@ final class Watch implements AutoCloseable {
 
     /** More terms and runs than this would make the overview slow to send and to draw. */
     private static final int MOST_ENTRIES = 3000;
+
+    private static final long CLOSE_MILLIS = 1000;
 
     private final Source source;
     private final Site site;
@@ -73,11 +76,10 @@ final class Watch implements AutoCloseable {
     }
 
     private void run() {
-        Memory memory = new Memory(site, Instant.now());
         String known = "";
-        try {
+        try (Readings readings = new Readings()) {
             do {
-                Picture picture = read(memory, known);
+                Picture picture = readings.next(known);
                 known = picture.error().orElse("");
                 publish(new Shot(picture, Json.bytes(picture.limitedTo(MOST_ENTRIES))));
             } while (awaitNext());
@@ -88,27 +90,43 @@ final class Watch implements AutoCloseable {
         }
     }
 
-    private Picture read(Memory memory, String knownError) throws InterruptedException {
-        try {
-            List<String> gaps = new ArrayList<>();
-            KeyDirectory directory = source.directory();
-            Optional<List<Recorded>> terms = Optional.empty();
+    /** The readings of one thread, which share an access and its connections. */
+    private final class Readings implements AutoCloseable {
+        private final Memory memory = new Memory(site, Instant.now());
+        private @Nullable Access access;
+
+        Picture next(String knownError) throws InterruptedException {
             try {
-                terms = directory instanceof TermHistory history ? history.terms(MOST_ENTRIES) : terms;
-            } catch (LocksUnavailableException e) {
-                gaps.add("The earlier terms can't be read. " + e.getMessage());
+                if (access == null) {
+                    access = source.open();
+                }
+                List<String> gaps = new ArrayList<>();
+                KeyDirectory directory = access.keys();
+                Optional<List<Recorded>> terms = Optional.empty();
+                try {
+                    terms = directory instanceof TermHistory history ? history.terms(MOST_ENTRIES) : terms;
+                } catch (LocksUnavailableException e) {
+                    gaps.add("The earlier terms can't be read. " + e.getMessage());
+                }
+                Instant at = Instant.now();
+                Reading reading = source.read(access);
+                return memory.add(new Memory.Facts(reading, terms, gaps, directory::isListedAs), own(), at);
+            } catch (LocksUnavailableException | UnsupportedOperationException e) {
+                return memory.failed(String.valueOf(e.getMessage()), own());
+            } catch (RuntimeException e) {
+                String error = "Reading failed with " + e.getClass().getName() + ". The log has the details.";
+                if (!error.equals(knownError) && !isClosed()) {
+                    LOG.log(System.Logger.Level.ERROR, "The page can't read the lock service.", e);
+                }
+                return memory.failed(error, own());
             }
-            Instant at = Instant.now();
-            Reading reading = source.read();
-            return memory.add(new Memory.Facts(reading, terms, gaps, directory::isListedAs), own(), at);
-        } catch (LocksUnavailableException | UnsupportedOperationException e) {
-            return memory.failed(String.valueOf(e.getMessage()), own());
-        } catch (RuntimeException e) {
-            String error = "Reading failed with " + e.getClass().getName() + ". The log has the details.";
-            if (!error.equals(knownError) && !isClosed()) {
-                LOG.log(System.Logger.Level.ERROR, "The page can't read the lock service.", e);
+        }
+
+        @Override
+        public void close() {
+            if (access != null) {
+                access.close();
             }
-            return memory.failed(error, own());
         }
     }
 
@@ -157,11 +175,21 @@ final class Watch implements AutoCloseable {
         return isClosed;
     }
 
+    /** Waits a moment for the thread to close its access, because the process may end next. */
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        if (thread != null) {
-            thread.interrupt();
+    public void close() {
+        Thread reader;
+        synchronized (this) {
+            isClosed = true;
+            reader = thread;
+        }
+        if (reader != null) {
+            reader.interrupt();
+            try {
+                reader.join(CLOSE_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

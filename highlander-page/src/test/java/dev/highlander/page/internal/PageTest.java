@@ -18,6 +18,7 @@ import dev.highlander.page.internal.Page.Reply;
 import dev.highlander.page.internal.Picture.Permit;
 import dev.highlander.page.internal.Picture.Site;
 import dev.highlander.page.internal.Source.Reading;
+import dev.highlander.spi.Access;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,18 +45,31 @@ class PageTest {
 
     private final AtomicInteger readings = new AtomicInteger();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final AtomicInteger accesses = new AtomicInteger();
+    private final AtomicInteger closedAccesses = new AtomicInteger();
     private final List<Page> pages = new ArrayList<>();
     private final List<Thread> readers = new CopyOnWriteArrayList<>();
     private volatile Optional<RuntimeException> failure = Optional.empty();
 
     private final class Counted implements Source {
         @Override
-        public KeyDirectory directory() {
-            return List::of;
+        public Access open() {
+            accesses.incrementAndGet();
+            return new Access() {
+                @Override
+                public KeyDirectory keys() {
+                    return List::of;
+                }
+
+                @Override
+                public void close() {
+                    closedAccesses.incrementAndGet();
+                }
+            };
         }
 
         @Override
-        public Reading read() {
+        public Reading read(Access access) {
             readers.add(Thread.currentThread());
             readings.incrementAndGet();
             fail();
@@ -109,6 +124,12 @@ class PageTest {
     void close() {
         pages.forEach(Page::close);
         await().atMost(PATIENCE).until(() -> readers.stream().noneMatch(Thread::isAlive));
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(accesses)
+                    .as("one for each thread")
+                    .hasValue(Set.copyOf(readers).size());
+            assertThat(closedAccesses).hasValue(accesses.get());
+        });
     }
 
     private static JsonNode json(Reply reply) {

@@ -56,10 +56,10 @@ class PageCostIT {
             System.out.printf("usable after %s ms%n", loads);
 
             stage.awaitCalm(JOBS);
-            long one = sessions(stage, 1);
-            long twenty = sessions(stage, 20);
+            long one = transactions(stage, 1);
+            long twenty = transactions(stage, 20);
             System.out.printf(
-                    "sessions in %d s: %d with one viewer, %d with twenty%n", COUNTED.toSeconds(), one, twenty);
+                    "transactions in %d s: %d with one viewer, %d with twenty%n", COUNTED.toSeconds(), one, twenty);
             assertThat(twenty).isPositive().isLessThan(one * 3 / 2);
 
             // This comes last, because an agent goes on reading after its viewer has left.
@@ -70,8 +70,8 @@ class PageCostIT {
         }
     }
 
-    /** Counts the sessions that the server begins while each viewer asks once a second. Each part of a reading has one. */
-    private static long sessions(Stage stage, int viewers) throws Exception {
+    /** Counts the transactions while each viewer asks once a second. */
+    private static long transactions(Stage stage, int viewers) throws Exception {
         ScheduledExecutorService asking = Executors.newScheduledThreadPool(viewers);
         try (Connection connection = stage.server().connect("postgres")) {
             for (int i = 0; i < viewers; i++) {
@@ -81,8 +81,8 @@ class PageCostIT {
                         1,
                         TimeUnit.SECONDS);
             }
-            long before = sessions(connection);
-            return asking.schedule(() -> sessions(connection), COUNTED.toSeconds(), TimeUnit.SECONDS)
+            long before = transactions(connection);
+            return asking.schedule(() -> transactions(connection), COUNTED.toSeconds(), TimeUnit.SECONDS)
                             .get()
                     - before;
         } finally {
@@ -90,9 +90,9 @@ class PageCostIT {
         }
     }
 
-    private static long sessions(Connection connection) throws SQLException {
+    private static long transactions(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select sum(sessions) from pg_stat_database")) {
+                ResultSet row = statement.executeQuery("select sum(xact_commit) from pg_stat_database")) {
             row.next();
             return row.getLong(1);
         }

@@ -5,6 +5,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Node;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.ServiceUrl;
@@ -41,6 +42,12 @@ public final class FolderProvider implements LockServiceProvider {
         @Override
         public Guarantee guarantee(Lease lease) {
             return Contender.guarantee(lease);
+        }
+
+        /** A visitor reads the folder directly. This lock service has only keys, so the other parts keep their defaults. */
+        @Override
+        public Access visit() {
+            return () -> folder;
         }
 
         @Override

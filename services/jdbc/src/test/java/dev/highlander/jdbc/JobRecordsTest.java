@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The table of jobs and its connection, on H2. The contract covers the records themselves. */
 @Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
 final class JobRecordsTest {
     private static final String ID = UUID.randomUUID().toString();
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A request judges by the directory who may still run something, so neither a killed node nor a visitor may count. */
 @Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
 final class UntrueRosterTest {
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 

@@ -6,6 +6,7 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.Presence;
@@ -19,6 +20,8 @@ import dev.highlander.postgres.internal.session.RosterReader;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.postgres.internal.session.SessionConnection.Notification;
 import dev.highlander.postgres.internal.session.Sql;
+import dev.highlander.postgres.internal.session.VisitorDirectory;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.TermHistory;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -63,12 +66,22 @@ final class KeyReader {
         this.namespace = namespace;
     }
 
-    /** Returns a directory that makes a connection of its own for each reading. */
+    /** Returns a directory that makes a connection of its own for each reading, unless it is asked to keep one. */
     static KeyDirectory directory(Connector server, Namespace namespace) {
-        return new Directory(server, namespace);
+        return new Directory(new Visits(server, "highlander-status"), namespace);
     }
 
-    private record Directory(Connector server, Namespace namespace) implements KeyDirectory, TermHistory {
+    private record Directory(Visits server, Namespace namespace) implements VisitorDirectory, TermHistory {
+        @Override
+        public Subscription keepConnection() {
+            return server.keep();
+        }
+
+        @Override
+        public Access visit() {
+            return new PostgresAccess(server, namespace, this);
+        }
+
         @Override
         public List<Entry> read() {
             return KeyReader.read(server, namespace, PATIENCE);
@@ -82,7 +95,7 @@ final class KeyReader {
         /** A key is listed by its number if its holder does not answer. */
         @Override
         public boolean isListedAs(Key key, Key listed) {
-            return KeyDirectory.super.isListedAs(key, listed)
+            return VisitorDirectory.super.isListedAs(key, listed)
                     || Stream.of(key, key.normal())
                             .anyMatch(each ->
                                     each instanceof Key.Named text && listed.equals(Key.number(text.hash(namespace))));
@@ -90,15 +103,12 @@ final class KeyReader {
 
         @Override
         public Roster roster() {
-            return Visits.ask(
-                    server.forVisitor("highlander-status"), link -> RosterReader.read(link.connection(), namespace));
+            return server.ask(link -> RosterReader.read(link.connection(), namespace));
         }
 
         @Override
         public Optional<List<Recorded>> terms(int limit) {
-            return Visits.ask(
-                            server.forVisitor("highlander-history"),
-                            link -> PostgresLedger.history(link.connection(), namespace, Optional.empty(), limit))
+            return server.ask(link -> PostgresLedger.history(link.connection(), namespace, Optional.empty(), limit))
                     .map(terms -> terms.stream().map(Directory::recorded).toList());
         }
 
@@ -114,8 +124,8 @@ final class KeyReader {
      *
      * @throws UnavailableException if the server can't be asked
      */
-    static List<Entry> read(Connector server, Namespace namespace, Duration patience) {
-        return Visits.ask(server.forVisitor("highlander-status"), link -> {
+    static List<Entry> read(Visits server, Namespace namespace, Duration patience) {
+        return server.ask(link -> {
             link.waker().mayBeWoken(true); // Otherwise a missing answer would end the connection.
             KeyReader reader = new KeyReader(namespace);
             reader.ask(link.connection(), patience);

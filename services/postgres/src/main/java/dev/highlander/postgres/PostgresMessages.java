@@ -4,20 +4,18 @@ import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
-import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.Message;
 import dev.highlander.postgres.internal.session.Admission;
 import dev.highlander.postgres.internal.session.Channels;
-import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.Connector.Link;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.postgres.internal.session.SessionConnection.Notification;
 import dev.highlander.postgres.internal.session.Sql;
-import dev.highlander.postgres.internal.session.VisitorMessages;
+import dev.highlander.spi.LockService;
 import dev.highlander.spi.MessageBoard;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -79,16 +77,21 @@ public final class PostgresMessages {
      *     {@link Messages#send} throws it too
      */
     public static <T> T visit(DatabaseUrl url, Namespace namespace, Visit<T> visit) {
-        Connector connector = Visits.connector(url, "highlander-messages");
-        Supplier<T> outcome = Visits.ask(connector, link -> {
+        return exchange(
+                Visits.to(url, "highlander-messages"), namespace, (nodes, notes, patience) -> visit.with(nodes));
+    }
+
+    /** Like {@link #visit}, and the same connection serves the notes. */
+    static <T> T exchange(Visits server, Namespace namespace, LockService.Visit<T> visit) {
+        Supplier<T> outcome = server.ask(link -> {
             link.waker().mayBeWoken(true); // Otherwise a wait without a notification would end the connection.
-            return new PostgresMessages(link, connector.where(), namespace).carryFor(visit);
+            return new PostgresMessages(link, server.connector().where(), namespace).carryFor(visit);
         });
         return outcome.get();
     }
 
     /** The result throws the visit's own exception, which must not be taken for a failure of the connection. */
-    private <T> Supplier<T> carryFor(Visit<T> visit) throws SQLException, InterruptedException {
+    private <T> Supplier<T> carryFor(LockService.Visit<T> visit) throws SQLException, InterruptedException {
         try (Statement listen = connection.createStatement()) {
             Admission.listen(listen, channel);
         }
@@ -96,7 +99,8 @@ public final class PostgresMessages {
         carrier.start();
         Supplier<T> outcome;
         try {
-            T result = visit.with(new Guest());
+            Guest guest = new Guest();
+            T result = visit.with(guest, Optional.of(new PostgresNotes(namespace, guest)), Intervals.ANSWER_TIME);
             outcome = () -> result;
         } catch (RuntimeException e) {
             outcome = () -> {
@@ -118,7 +122,7 @@ public final class PostgresMessages {
     }
 
     /** The view that a visit gets. */
-    private final class Guest implements VisitorMessages, PostgresNotes.Server {
+    private final class Guest implements Messages, PostgresNotes.Server {
         @Override
         public void send(String text) {
             throwIfFailed();
@@ -133,11 +137,6 @@ public final class PostgresMessages {
         @Override
         public Optional<Duration> answerTime() {
             return Optional.of(Intervals.ANSWER_TIME);
-        }
-
-        @Override
-        public Notes notes() {
-            return new PostgresNotes(namespace, this);
         }
 
         @Override

@@ -39,12 +39,7 @@ public final class PostgresNotes implements Notes {
     }
 
     public PostgresNotes(DatabaseUrl url, Namespace namespace) {
-        this(namespace, new Server() {
-            @Override
-            public <T> T ask(Visits.Question<T> question) {
-                return Visits.ask(url, "highlander-notes", question);
-            }
-        });
+        this(namespace, Visits.to(url, "highlander-notes"));
     }
 
     PostgresNotes(Namespace namespace, Server server) {
@@ -90,7 +85,7 @@ public final class PostgresNotes implements Notes {
         return reading().map(reading -> reading.notes().orElse(Map.of()));
     }
 
-    private Optional<Reading> reading() {
+    Optional<Reading> reading() {
         return with(notes -> notes.read(Query.VISITOR_LOCK_MILLIS));
     }
 

@@ -72,7 +72,7 @@ final class BusyNodeCalledSilentTest {
                 new Key.Named("relay").hash(nodes.namespace));
         return CompletableFuture.supplyAsync(
                 () -> KeyReader.read(
-                        Visits.connector(DatabaseUrl.parse(nodes.server.url()), "status"),
+                        Visits.to(DatabaseUrl.parse(nodes.server.url()), "status"),
                         nodes.namespace,
                         Nodes.PATIENCE.multipliedBy(2)),
                 work -> new Thread(work).start());

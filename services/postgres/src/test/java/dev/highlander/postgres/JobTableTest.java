@@ -32,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** The table of job records: its place, its creation, and the message of a node that can't use it. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
+@SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
 final class JobTableTest {
     private static final String ID = UUID.randomUUID().toString();
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Notes;
-import dev.highlander.postgres.internal.session.VisitorMessages;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -47,20 +46,21 @@ final class PostgresNotesTest {
         database.openLedger();
         database.execute("alter role " + database.role + " connection limit 1");
 
-        PostgresMessages.visit(database.url(), database.nodes.namespace, messages -> {
-            Notes notes = ((VisitorMessages) messages).notes();
-            assertThat(get(notes.replace(ID, "one", "two"))).isFalse();
-            assertThat(get(notes.replace(ID, "", ""))).isTrue();
-            assertThat(get(notes.replace(ID, "", "one"))).isTrue();
-            assertThat(get(notes.replace(ID, "", "two"))).isFalse();
-            assertThat(get(notes.replace(ID, "", ""))).isFalse();
-            assertThat(get(notes.replace(ID, "one", "two"))).isTrue();
-            assertThat(get(notes.replace(ID, "one", ""))).isFalse();
-            assertThat(get(notes.load())).contains(Map.of(ID, "two"));
-            assertThat(get(notes.replace(ID, "two", ""))).isTrue();
-            assertThat(get(notes.load())).contains(Map.of());
-            return true;
-        });
+        PostgresMessages.exchange(
+                Visits.to(database.url(), "test"), database.nodes.namespace, (nodes, stored, patience) -> {
+                    Notes notes = stored.orElseThrow();
+                    assertThat(get(notes.replace(ID, "one", "two"))).isFalse();
+                    assertThat(get(notes.replace(ID, "", ""))).isTrue();
+                    assertThat(get(notes.replace(ID, "", "one"))).isTrue();
+                    assertThat(get(notes.replace(ID, "", "two"))).isFalse();
+                    assertThat(get(notes.replace(ID, "", ""))).isFalse();
+                    assertThat(get(notes.replace(ID, "one", "two"))).isTrue();
+                    assertThat(get(notes.replace(ID, "one", ""))).isFalse();
+                    assertThat(get(notes.load())).contains(Map.of(ID, "two"));
+                    assertThat(get(notes.replace(ID, "two", ""))).isTrue();
+                    assertThat(get(notes.load())).contains(Map.of());
+                    return true;
+                });
     }
 
     @Test

@@ -16,12 +16,9 @@ import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
-import dev.highlander.lock.Node;
-import dev.highlander.spi.LockService;
-import dev.highlander.spi.Visitors;
+import dev.highlander.spi.Access;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -54,42 +51,28 @@ public record History(
     /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
     private static final int BATCH = 40;
 
-    /** Reads for a visitor. */
-    public static History read(LockService service, KeyDirectory directory) throws InterruptedException {
-        return read(service, directory, Optional.empty());
-    }
-
-    /** Reads for a visitor that may have a snapshot already. */
-    public static History read(LockService service, KeyDirectory directory, Optional<DirectorySnapshot> known)
+    /**
+     * Reads the jobs.
+     *
+     * @param own the jobs that the reading node has open; it knows more of them than their records say
+     * @param snapshot the snapshot of this reading, if the caller has one already
+     */
+    public static History read(Access access, List<JobStatus> own, Optional<DirectorySnapshot> snapshot)
             throws InterruptedException {
-        Reader reader = new Reader(service::visitJobRecords);
-        if (reader.unstored.isPresent() || !service.guardsTextsLikeNotes()) {
-            reader.askNodes(() -> {
-                DirectorySnapshot snapshot = known.isPresent() ? known.get() : DirectorySnapshot.of(directory);
-                return service.visit((nodes, notes, patience) ->
-                        reader.poll(new Requester(nodes, notes, "", Node.here().name(), patience), snapshot));
-            });
+        Reader reader = new Reader(access);
+        if (reader.unstored.isPresent() || !access.storesAllRequests()) {
+            reader.askNodes(snapshot);
         }
-        return reader.history(Time.system());
+        reader.known.own(own);
+        return reader.history();
     }
 
     /**
      * Reads only the store, which takes no wait for nodes. An absent store is not a gap here: most namespaces have no jobs, and SQL
      * databases do not tell a missing table from a forbidden one.
      */
-    public static History readStored(LockService service) throws InterruptedException {
-        return new Reader(service::visitJobRecords).history(Time.system());
-    }
-
-    /** Reads for a node. {@code own} are the jobs that it has open; it knows more of them than their records say. */
-    public static History read(Locks locks, List<JobStatus> own, Optional<DirectorySnapshot> known)
-            throws InterruptedException {
-        Visitors.firstCondition(locks);
-        Reader reader = new Reader(RecordAccess.of(locks));
-        reader.askNodes(() ->
-                reader.poll(Requester.of(locks, ""), known.isPresent() ? known.get() : DirectorySnapshot.of(locks)));
-        reader.known.own(own);
-        return reader.history(locks.time());
+    public static History readStored(Access access) throws InterruptedException {
+        return new Reader(access).history();
     }
 
     /**
@@ -136,18 +119,15 @@ public record History(
         return jobs;
     }
 
-    private interface Asking {
-        /** Returns the nodes that did not answer. */
-        List<String> ask() throws InterruptedException;
-    }
-
     private static final class Reader {
+        final Access access;
         final KnownJobs known = new KnownJobs();
         final List<String> gaps = new ArrayList<>();
         final Optional<Problem> unstored;
 
-        Reader(RecordAccess store) throws InterruptedException {
-            unstored = store.use(records -> {
+        Reader(Access access) throws InterruptedException {
+            this.access = access;
+            this.unstored = access.withJobRecords(records -> {
                 Optional<Problem> absence = records.absence();
                 if (absence.isEmpty()) {
                     records.readAll().forEach(known::stored);
@@ -156,10 +136,11 @@ public record History(
             });
         }
 
-        void askNodes(Asking asking) throws InterruptedException {
+        void askNodes(Optional<DirectorySnapshot> given) throws InterruptedException {
             unstored.filter(JobLog::isUnwanted).ifPresent(why -> gaps.add("The stored jobs can't be read. " + why));
             try {
-                List<String> silent = asking.ask();
+                DirectorySnapshot snapshot = given.isPresent() ? given.get() : DirectorySnapshot.of(access);
+                List<String> silent = Requester.with(access, "", requester -> poll(requester, snapshot));
                 if (unstored.isPresent()) {
                     Sentences.silence(silent).ifPresent(gaps::add);
                 }
@@ -176,6 +157,7 @@ public record History(
             }
         }
 
+        /** Returns the nodes that did not answer. */
         List<String> poll(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
             String call = UUID.randomUUID().toString();
             Requester.Poll list = requester.poll(
@@ -209,7 +191,8 @@ public record History(
             }
         }
 
-        History history(Time time) {
+        History history() {
+            Time time = access.node().map(Locks::time).orElse(Time.system());
             return new History(
                     known.all(time.instant().toEpochMilli()),
                     unstored.isEmpty(),

@@ -19,11 +19,9 @@ import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Subscription;
-import dev.highlander.spi.LockService;
-import dev.highlander.spi.Visitors;
+import dev.highlander.spi.Access;
 import dev.highlander.time.Time;
 import java.util.List;
 import java.util.Optional;
@@ -45,34 +43,27 @@ public final class RunNow {
 
     private final Request request;
     private final Key key;
-    private final RecordAccess store;
+    private final Access access;
     /** The asker's own jobs with this key. */
     private final List<OpenJob> own;
 
-    private RunNow(Request request, RecordAccess store, List<OpenJob> open) {
+    private RunNow(Request request, Access access, List<OpenJob> open) {
         this.request = request;
         this.key = Key.parse(request.name());
-        this.store = store;
+        this.access = access;
         this.own = open.stream().filter(job -> isSame(job.key(), key)).toList();
     }
 
-    /** Sends the request of a visitor. */
-    public static Receipt request(Request request, LockService service, Requester requester, DirectorySnapshot snapshot)
+    /** Carries out the request of an asker that has the jobs {@code open}. The holder itself needs no right, and no messages. */
+    public static Receipt request(Request request, Access access, List<OpenJob> open, String asker)
             throws InterruptedException {
-        return new RunNow(request, service::visitJobRecords, List.of()).askHolder(requester, snapshot);
-    }
-
-    /** Carries out the request of a node that has the jobs {@code open}. The holder itself needs no right, and no messages. */
-    public static Receipt request(Request request, Locks locks, List<OpenJob> open, String asker)
-            throws InterruptedException {
-        RunNow asking = new RunNow(request, RecordAccess.of(locks), open);
+        RunNow asking = new RunNow(request, access, open);
         List<OpenJob> here = asking.own.stream().filter(OpenJob::isHere).toList();
         if (!here.isEmpty()) {
-            return asking.runHere(here, locks.node().name(), asker);
+            return asking.runHere(here, Requester.self(access), asker);
         }
-        Requester requester = Requester.of(locks, asker);
-        Visitors.firstCondition(locks);
-        return asking.askHolder(requester, DirectorySnapshot.of(locks));
+        DirectorySnapshot snapshot = DirectorySnapshot.of(access);
+        return Requester.with(access, asker, requester -> asking.askHolder(requester, snapshot));
     }
 
     /** Returns the name of the requested job, or of the only one. */
@@ -146,12 +137,14 @@ public final class RunNow {
     private Optional<String> write(Start start) throws InterruptedException {
         String id = start.recordId();
         try {
-            return store.use(records -> records.absence().map(Object::toString).or(() -> {
-                String earlier = records.read(List.of(id)).getOrDefault(id, "");
-                return records.replace(id, earlier, RunNowMessage.write(start))
-                        ? Optional.empty()
-                        : Optional.of("Another request for this job came at the same time. Ask again.");
-            }));
+            return access.withJobRecords(records -> records.absence()
+                    .map(Object::toString)
+                    .or(() -> {
+                        String earlier = records.read(List.of(id)).getOrDefault(id, "");
+                        return records.replace(id, earlier, RunNowMessage.write(start))
+                                ? Optional.empty()
+                                : Optional.of("Another request for this job came at the same time. Ask again.");
+                    }));
         } catch (LocksUnavailableException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -160,7 +153,7 @@ public final class RunNow {
     /** Returns true if the holder has not taken the request, and never will. */
     private boolean withdraw(Start start) throws InterruptedException {
         try {
-            return store.use(records -> records.replace(start.recordId(), RunNowMessage.write(start), ""));
+            return access.withJobRecords(records -> records.replace(start.recordId(), RunNowMessage.write(start), ""));
         } catch (LocksUnavailableException e) {
             return false; // the record stays, and is useless once its ticket has expired
         }

@@ -12,6 +12,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Node;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
@@ -19,7 +20,6 @@ import dev.highlander.spi.ServiceUrl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -136,27 +136,29 @@ final class ClusterService implements LockService {
     }
 
     @Override
-    public KeyDirectory keyDirectory() {
-        return builder.keyDirectory(name);
+    public Access visit() {
+        return new Visitor();
     }
 
-    @Override
-    public Optional<Map<String, String>> notes() {
-        return Optional.empty();
-    }
+    /** Asks the members without joining them. Each question has a socket of its own, so there is no connection to keep. */
+    private final class Visitor implements Access {
+        @Override
+        public KeyDirectory keys() {
+            return builder.keyDirectory(name);
+        }
 
-    /** The default would join the cluster. */
-    @Override
-    public <T> T visitJobRecords(Function<JobRecords, T> work) {
-        return work.apply(JobRecords.none(new Problem(
-                "JOBS_NOT_STORED",
-                "A peer cluster stores nothing.",
-                "Keep the keys in a database to store the records of jobs.")));
-    }
+        @Override
+        public <T> T withJobRecords(Function<JobRecords, T> work) {
+            return work.apply(JobRecords.none(new Problem(
+                    "JOBS_NOT_STORED",
+                    "A peer cluster stores nothing.",
+                    "Keep the keys in a database to store the records of jobs.")));
+        }
 
-    @Override
-    public <T> T visit(Visit<T> visit) {
-        return builder.visit(name, PATIENCE, nodes -> visit.with(nodes, Optional.empty(), PATIENCE));
+        @Override
+        public <T> T withMessages(Visit<T> exchange) {
+            return builder.visit(name, PATIENCE, nodes -> exchange.with(nodes, Optional.empty(), PATIENCE));
+        }
     }
 
     @Override

@@ -35,7 +35,9 @@ class ClientForEachVisitTest {
             String url = "kubernetes:http://127.0.0.1:" + server.getAddress().getPort() + "?kubernetes-namespace=shop";
             LockService service = UrlTest.configure(url, Map.of(), account);
             for (int i = 0; i < 20; i++) {
-                assertThat(service.keyDirectory().read()).isEmpty();
+                try (var access = service.visit()) {
+                    assertThat(access.keys().read()).isEmpty();
+                }
             }
         } finally {
             server.stop(0);

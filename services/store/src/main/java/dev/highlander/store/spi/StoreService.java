@@ -1,5 +1,6 @@
 package dev.highlander.store.spi;
 
+import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -8,6 +9,8 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import dev.highlander.lock.Subscription;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.Visitors;
@@ -19,6 +22,7 @@ import dev.highlander.store.internal.session.StoreDirectory;
 import dev.highlander.store.internal.session.StoreLocks;
 import dev.highlander.time.Time;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -51,7 +55,7 @@ public abstract class StoreService implements LockService {
     /** Returns a store at once, without connecting. Each of its requests must end within {@code limit}. */
     protected abstract Store store(Duration limit);
 
-    /** Returns the store for one visit. The page visits several times a second, so override this if a new store is expensive. */
+    /** Returns a store for a visitor. An open page takes new ones each minute, so override this if a new store is expensive. */
     protected Store storeOfVisit(Duration limit) {
         return store(limit);
     }
@@ -89,37 +93,95 @@ public abstract class StoreService implements LockService {
     }
 
     @Override
-    public final boolean guardsTextsLikeNotes() {
-        return true;
+    public final Access visit() {
+        return new Visitor();
     }
 
-    @Override
-    public final KeyDirectory keyDirectory() {
-        return new StoreDirectory(() -> visiting(store -> store.list(Store.LOCKS)), namespace, time());
-    }
-
+    /**
+     * Unlike the default, this throws no checked exception.
+     *
+     * @deprecated Use {@link Access#notes} of {@link #visit()}.
+     */
+    @Deprecated(since = "0.4.0")
     @Override
     public final Optional<Map<String, String>> notes() {
-        return Optional.of(
-                visiting(store -> Shelf.notes(() -> store, namespace, time()).readAll()));
-    }
-
-    @Override
-    public final <T> T visitJobRecords(Function<JobRecords, T> work) {
-        return visiting(store -> work.apply(Shelf.jobs(() -> store, namespace, time())));
-    }
-
-    /** A visitor's life only carries its texts. Its lease makes nobody wait. */
-    @Override
-    public final <T> T visit(Visit<T> visit) throws InterruptedException {
-        try (Locks locks = Visitors.reached(open(Node.here(), defaultLease(), true))) {
-            return visit.with(Visitors.messages(locks), locks.notes(), StoreLocks.ANSWER_TIME);
+        try (Visitor visitor = new Visitor()) {
+            return visitor.notes();
         }
     }
 
-    private <T> T visiting(Function<Store, T> work) {
-        try (Store store = storeOfVisit(VISITOR_LIMIT)) {
-            return work.apply(store);
+    /**
+     * Unlike the default, this throws no checked exception.
+     *
+     * @deprecated Use {@link Access#withJobRecords} of {@link #visit()}.
+     */
+    @Deprecated(since = "0.4.0")
+    @Override
+    public final <T> T visitJobRecords(Function<JobRecords, T> work) {
+        try (Visitor visitor = new Visitor()) {
+            return visitor.withJobRecords(work);
+        }
+    }
+
+    /** Reads the store directly. Only messages need a life, which takes the right to write. Its lease makes nobody wait. */
+    private final class Visitor implements Access {
+        private final KeptConnection<Store> store =
+                new KeptConnection<>(System::nanoTime, Visitor::answers, Store::close);
+        private final KeptConnection<Locks> node = new KeptConnection<>(
+                System::nanoTime, locks -> locks.condition().isReached(), Locks::close);
+        private final List<Subscription> keeping = List.of(store.keep(), node.keep());
+        private final KeyDirectory keys =
+                new StoreDirectory(() -> ask(open -> open.list(Store.LOCKS)), namespace, time());
+
+        @Override
+        public KeyDirectory keys() {
+            return keys;
+        }
+
+        @Override
+        public Optional<Map<String, String>> notes() {
+            return Optional.of(
+                    ask(open -> Shelf.notes(() -> open, namespace, time()).readAll()));
+        }
+
+        @Override
+        public <T> T withJobRecords(Function<JobRecords, T> work) {
+            return ask(open -> work.apply(Shelf.jobs(() -> open, namespace, time())));
+        }
+
+        @Override
+        public <T> T withMessages(Visit<T> exchange) throws InterruptedException {
+            try (KeptConnection<Locks>.Use use =
+                    node.use(() -> Visitors.reached(open(Node.here(), defaultLease(), true)))) {
+                Locks locks = use.connection();
+                return exchange.with(Visitors.messages(locks), locks.notes(), StoreLocks.ANSWER_TIME);
+            }
+        }
+
+        @Override
+        public boolean storesAllRequests() {
+            return true;
+        }
+
+        @Override
+        public void close() {
+            keeping.forEach(Subscription::close);
+        }
+
+        private <T> T ask(Function<Store, T> work) {
+            try (KeptConnection<Store>.Use use = store.use(() -> storeOfVisit(VISITOR_LIMIT))) {
+                return work.apply(use.connection());
+            }
+        }
+
+        /** Reads a record that does not exist, because a store notices a dead connection only when a request fails. */
+        private static boolean answers(Store store) {
+            try {
+                var unused = store.read(Store.LOCKS, "highlander-probe");
+                return true;
+            } catch (StoreException e) {
+                return false;
+            }
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.highlander.jdbc.internal.provider;
 
+import dev.highlander.internal.access.ConnectingDirectory;
+import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
 import dev.highlander.jdbc.internal.session.TableJobRecords;
@@ -16,6 +18,8 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import dev.highlander.lock.Subscription;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
@@ -24,6 +28,7 @@ import dev.highlander.spi.ServiceUrl;
 import dev.highlander.spi.Visitors;
 import dev.highlander.spi.WrappingDrivers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -120,39 +125,66 @@ final class JdbcService implements LockService {
     }
 
     @Override
-    public boolean guardsTextsLikeNotes() {
-        return true;
+    public Access visit() {
+        return new Visitor();
     }
 
-    @Override
-    public KeyDirectory keyDirectory() {
-        return directory.of(namespace);
-    }
+    /** Has up to three connections: one for keys and notes, one for the records of jobs, and one for messages. */
+    private final class Visitor implements Access {
+        private final ConnectingDirectory keys = directory.of(namespace);
 
-    @Override
-    public Optional<Map<String, String>> notes() throws InterruptedException {
-        return directory.notes(namespace);
-    }
+        /** These need no check, because they replace a dead connection by themselves. */
+        private final KeptConnection<TableJobRecords> records =
+                new KeptConnection<>(System::nanoTime, any -> true, TableJobRecords::close);
 
-    @Override
-    public <T> T visitJobRecords(Function<JobRecords, T> work) throws InterruptedException {
-        try (TableJobRecords records = TableJobRecords.ofVisitor(connector, namespace, directory.place())) {
-            return work.apply(records);
+        private final KeptConnection<Locks> node = new KeptConnection<>(
+                System::nanoTime, locks -> locks.condition().isReached(), Locks::close);
+        private final List<Subscription> keeping = List.of(keys.keepConnection(), records.keep(), node.keep());
+
+        @Override
+        public KeyDirectory keys() {
+            return keys;
         }
-    }
 
-    /** Connects as a node that claims nothing, because only nodes read the table of messages. */
-    @Override
-    public <T> T visit(Visit<T> visit) throws InterruptedException {
-        try (Locks locks = open(Node.named(TableDirectory.VISITOR), VISIT, Listen.OFF)) {
-            Condition first = Visitors.firstCondition(locks);
-            if (!first.isReached()) {
-                Problem why =
-                        first.problem().orElseGet(() -> Problems.noReply(directory.toString(), Duration.ofSeconds(20)));
-                throw new LocksUnavailableException(why.toString(), null);
+        @Override
+        public Optional<Map<String, String>> notes() throws InterruptedException {
+            return directory.notes(namespace);
+        }
+
+        @Override
+        public <T> T withJobRecords(Function<JobRecords, T> work) throws InterruptedException {
+            try (KeptConnection<TableJobRecords>.Use use =
+                    records.use(() -> TableJobRecords.ofVisitor(connector, namespace, directory.place()))) {
+                return work.apply(use.connection());
             }
-            Messages nodes = Visitors.messages(locks);
-            return visit.with(nodes, locks.notes(), nodes.answerTime().orElseThrow());
+        }
+
+        @Override
+        public <T> T withMessages(Visit<T> exchange) throws InterruptedException {
+            // Only nodes read the table of messages, so this connects as a node that claims nothing.
+            try (KeptConnection<Locks>.Use use =
+                    node.use(() -> open(Node.named(TableDirectory.VISITOR), VISIT, Listen.OFF))) {
+                Locks locks = use.connection();
+                Condition first = Visitors.firstCondition(locks);
+                if (!first.isReached()) {
+                    locks.close(); // or it would go on trying until the next use
+                    Problem why = first.problem()
+                            .orElseGet(() -> Problems.noReply(directory.toString(), Duration.ofSeconds(20)));
+                    throw new LocksUnavailableException(why.toString(), null);
+                }
+                Messages nodes = Visitors.messages(locks);
+                return exchange.with(nodes, locks.notes(), nodes.answerTime().orElseThrow());
+            }
+        }
+
+        @Override
+        public boolean storesAllRequests() {
+            return true;
+        }
+
+        @Override
+        public void close() {
+            keeping.forEach(Subscription::close);
         }
     }
 

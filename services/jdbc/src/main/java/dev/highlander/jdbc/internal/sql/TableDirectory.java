@@ -1,5 +1,7 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.internal.access.ConnectingDirectory;
+import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.LogIns;
@@ -8,13 +10,13 @@ import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.Roster;
 import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Subscription;
 import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -45,19 +47,14 @@ public final class TableDirectory {
     /** Leaves time for a URL whose first host does not answer. */
     private static final Duration LOG_IN_LIMIT = Duration.ofSeconds(20);
 
+    private static final int CHECK_SECONDS = 5;
+
     private final Connector connector;
     private final @Nullable String schema;
+    private final KeptConnection<Connection> kept;
     private final Lock reading = new ReentrantLock();
     /** The last heartbeat of each life, kept from one reading to the next. */
     private final Map<String, Beat> beats = new HashMap<>();
-
-    /** The connection of one reading. Highlander's timeouts stay set on the connection, so a pool must not hand it out again. */
-    private record Visit(Connection connection, boolean mayBePooled) implements AutoCloseable {
-        @Override
-        public void close() {
-            LogIns.close(connection, mayBePooled);
-        }
-    }
 
     /** A row of {@link TableSql#DIRECTORY}. */
     private record Row(String id, Key key, Holder holder, String life, Lease lease) {
@@ -101,6 +98,11 @@ public final class TableDirectory {
     public TableDirectory(Connector connector, @Nullable String schema) {
         this.connector = connector;
         this.schema = schema == null ? null : checkSchema(schema);
+        // Highlander's timeouts stay set on the connection, so a pool must not hand it out again.
+        this.kept = new KeptConnection<>(
+                System::nanoTime,
+                TableDirectory::works,
+                used -> LogIns.close(used, connector instanceof DataSourceConnector));
     }
 
     public static String checkSchema(String name) {
@@ -118,8 +120,13 @@ public final class TableDirectory {
      * half of its lease is shown as silent, and a glance waits only that long. After 1.25 leases of silence the holder is left
      * out, because any node may take its keys.
      */
-    public KeyDirectory of(Namespace namespace) {
-        return new KeyDirectory() {
+    public ConnectingDirectory of(Namespace namespace) {
+        return new ConnectingDirectory() {
+            @Override
+            public Subscription keepConnection() {
+                return connector.borrows() ? () -> {} : kept.keep();
+            }
+
             @Override
             public List<Entry> read() throws InterruptedException {
                 return entries(namespace, TableDirectory::deadAfter);
@@ -143,8 +150,8 @@ public final class TableDirectory {
      * @throws LocksUnavailableException if the database can't be asked, or the table can't be read
      */
     public Optional<Map<String, String>> notes(Namespace namespace) throws InterruptedException {
-        try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
-            return new NoteTable(on(visit.connection), KeyId.of(namespace)).read();
+        try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
+            return new NoteTable(on(use.connection()), KeyId.of(namespace)).read();
         } catch (RefusedException e) {
             throw unavailable(e.problem(), e);
         } catch (SQLException e) {
@@ -154,8 +161,8 @@ public final class TableDirectory {
 
     /** Finds the tables for a visitor's second connection. */
     public TablePlace place() throws InterruptedException {
-        try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
-            Statements statements = on(visit.connection);
+        try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
+            Statements statements = on(use.connection());
             return new TablePlace(statements.dialect(), statements.fullPrefix(), "");
         } catch (SQLException e) {
             throw unavailable(Problems.of(e, connector.where()), e);
@@ -168,8 +175,8 @@ public final class TableDirectory {
      */
     private Roster names(Namespace namespace) throws InterruptedException {
         reading.lockInterruptibly();
-        try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
-            Statements statements = on(visit.connection);
+        try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
+            Statements statements = on(use.connection());
             Set<String> holders = new HashSet<>();
             Set<Key> keys = new HashSet<>();
             for (Claimed row : first(statements, TableSql.KEYS, Claimed::read)) {
@@ -211,6 +218,14 @@ public final class TableDirectory {
         }
     }
 
+    private static boolean works(Connection connection) {
+        try {
+            return connection.isValid(CHECK_SECONDS);
+        } catch (SQLException | RuntimeException e) {
+            return false;
+        }
+    }
+
     private Statements on(Connection connection) throws SQLException {
         try {
             return Statements.on(connection, Lease.DEFAULT, schema);
@@ -221,8 +236,8 @@ public final class TableDirectory {
 
     private List<Entry> entries(Namespace namespace, ToLongFunction<Lease> patience) throws InterruptedException {
         reading.lockInterruptibly();
-        try (Visit visit = new Visit(open(), connector instanceof DataSourceConnector)) {
-            Statements statements = on(visit.connection);
+        try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
+            Statements statements = on(use.connection());
             List<Row> rows = rows(statements, namespace);
             while (true) {
                 readBeats(statements);

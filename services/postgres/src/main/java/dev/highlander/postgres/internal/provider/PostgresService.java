@@ -1,30 +1,23 @@
 package dev.highlander.postgres.internal.provider;
 
 import dev.highlander.lock.Guarantee;
-import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
-import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresBounds;
 import dev.highlander.postgres.PostgresLocks;
-import dev.highlander.postgres.PostgresMessages;
-import dev.highlander.postgres.PostgresNotes;
-import dev.highlander.postgres.internal.protocol.Intervals;
-import dev.highlander.postgres.internal.session.VisitorMessages;
+import dev.highlander.postgres.internal.session.VisitorDirectory;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.function.Function;
 
 /**
  * The advisory locks of one Postgres database.
@@ -95,40 +88,10 @@ public record PostgresService(
     }
 
     @Override
-    public KeyDirectory keyDirectory() {
-        return PostgresLocks.builder().url(url).namespace(namespace).keyDirectory();
-    }
-
-    @Override
-    public Optional<Map<String, String>> notes() {
-        try {
-            return new PostgresNotes(url, namespace)
-                    .load()
-                    .toCompletableFuture()
-                    .join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof LocksUnavailableException cause ? cause : e;
-        }
-    }
-
-    @Override
-    public <T> T visitJobRecords(Function<JobRecords, T> work) {
-        return PostgresLocks.builder().url(url).namespace(namespace).visitJobRecords(work);
-    }
-
-    @Override
-    public <T> T visit(Visit<T> visit) throws InterruptedException {
-        try {
-            return PostgresMessages.visit(
-                    url,
-                    namespace,
-                    nodes -> visit.with(nodes, Optional.of(((VisitorMessages) nodes).notes()), Intervals.ANSWER_TIME));
-        } catch (LocksUnavailableException e) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
-            throw e;
-        }
+    public Access visit() {
+        KeyDirectory keys =
+                PostgresLocks.builder().url(url).namespace(namespace).keyDirectory();
+        return ((VisitorDirectory) keys).visit();
     }
 
     @Override
