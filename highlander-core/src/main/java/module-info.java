@@ -14,6 +14,12 @@ module dev.highlander.core {
             dev.highlander.page,
             dev.highlander.postgres,
             dev.highlander.store;
+    exports dev.highlander.internal.crypto to
+            dev.highlander.jdbc,
+            dev.highlander.kubernetes,
+            dev.highlander.postgres,
+            dev.highlander.redis,
+            dev.highlander.store;
     exports dev.highlander.internal.job.record to
             dev.highlander.page;
     exports dev.highlander.internal.job.request to

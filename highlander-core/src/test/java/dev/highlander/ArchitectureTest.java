@@ -199,6 +199,7 @@ class ArchitectureTest {
                         TOP,
                         TOP + ".internal.log",
                         ACCESS,
+                        TOP + ".internal.crypto",
                         LOCK,
                         LOCK_KIT,
                         SUPERVISOR,

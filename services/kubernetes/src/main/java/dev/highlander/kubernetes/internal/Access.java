@@ -1,5 +1,6 @@
 package dev.highlander.kubernetes.internal;
 
+import dev.highlander.internal.crypto.Tls;
 import dev.highlander.spi.ServiceUrl;
 import dev.highlander.spi.TextFile;
 import java.io.ByteArrayInputStream;
@@ -9,13 +10,9 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The way to one namespace of an API server. All methods throw {@link IllegalArgumentException} for a setting or file that can't be used.
@@ -112,20 +109,8 @@ public record Access(String server, String namespace, Optional<Path> tokenFile, 
 
     SSLContext trusting(String authorities) {
         try {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
             var pem = new ByteArrayInputStream(authorities.getBytes(StandardCharsets.UTF_8));
-            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                trusted.setCertificateEntry("authority-" + trusted.size(), each);
-            }
-            if (trusted.size() == 0) {
-                throw unusable(caFile.orElseThrow(), CA_FILE, "it is empty");
-            }
-            TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            managers.init(trusted);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, managers.getTrustManagers(), null);
-            return context;
+            return Tls.trusting(pem).orElseThrow(() -> unusable(caFile.orElseThrow(), CA_FILE, "it is empty"));
         } catch (GeneralSecurityException | IOException e) {
             throw unusable(caFile.orElseThrow(), CA_FILE, "it has no certificates in PEM (" + e.getMessage() + ")");
         }

@@ -1,5 +1,6 @@
 package dev.highlander.redis.internal;
 
+import dev.highlander.internal.crypto.Tls;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.spi.ServiceUrl;
 import java.io.IOException;
@@ -9,10 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,7 +19,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** A URL of Redis with its settings. No message quotes the URL, because a part in the wrong place may be a password. */
@@ -185,21 +182,9 @@ final class RedisUrl {
     }
 
     private static SSLContext trusting(String file) throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry("ca-" + trusted.size(), each);
-            }
+        try (InputStream pem = Files.newInputStream(Path.of(file))) {
+            return Tls.trusting(pem).orElseThrow(() -> new CertificateException(file + " is empty"));
         }
-        if (trusted.size() == 0) {
-            throw new CertificateException(file + " is empty");
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        return tls;
     }
 
     @Override

@@ -1,19 +1,15 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.time.Time;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,8 +81,8 @@ final class JdbcNeighbours {
             held.clear();
             return Set.of();
         }
-        Map<String, List<LockId>> byId =
-                locks.stream().collect(Collectors.groupingBy(lock -> idOf(keys.apply(lock), settings.namespace())));
+        Map<String, List<LockId>> byId = locks.stream()
+                .collect(Collectors.groupingBy(lock -> Sha256.of(keys.apply(lock), settings.namespace())));
         try {
             List<Row> rows = living(connection, byId.keySet());
             locks.forEach(held::remove);
@@ -163,18 +159,6 @@ final class JdbcNeighbours {
     private void warnOnce(Problem problem) {
         if (logged.add(problem.code())) {
             LOG.log(System.Logger.Level.WARNING, "node " + settings.node().name() + ": " + problem);
-        }
-    }
-
-    /** The id of a key in {@code highlander_key}, which never changes. It is computed here, so that a node with a URL needs no JDBC module. */
-    private static String idOf(Key key, Namespace namespace) {
-        Key normal = key.normal();
-        String text = (normal instanceof Key.Named ? namespace.name() : "") + '\0' + normal;
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("This Java runtime has no SHA-256, which every one must have.", e);
         }
     }
 }

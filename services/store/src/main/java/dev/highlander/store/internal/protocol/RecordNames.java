@@ -1,17 +1,15 @@
 package dev.highlander.store.internal.protocol;
 
+import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Locale;
 
 /** The names of records. They must never change: nodes that use different names for one key run two copies. */
 public final class RecordNames {
     private static final String LIFE = "highlander-run-";
     private static final int LONGEST_TEXT = 40;
+    private static final int HASH_DIGITS = 32;
 
     private RecordNames() {}
 
@@ -20,7 +18,7 @@ public final class RecordNames {
         Key normal = key.normal();
         String letters = normal.toString().replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
         String text = letters.isEmpty() ? "" : letters.substring(0, Math.min(letters.length(), LONGEST_TEXT)) + "-";
-        return "highlander-key-" + text + hash((normal instanceof Key.Named ? namespace.name() : "") + '\0' + normal);
+        return "highlander-key-" + text + Sha256.of(key, namespace).substring(0, HASH_DIGITS);
     }
 
     public static String ofLife(String id) {
@@ -33,11 +31,6 @@ public final class RecordNames {
 
     /** Returns 32 hexadecimal digits of SHA-256. */
     public static String hash(String text) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash, 0, 16);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("This Java runtime has no SHA-256, which every one must have.", e);
-        }
+        return Sha256.of(text).substring(0, HASH_DIGITS);
     }
 }
