@@ -188,10 +188,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
             store.prune(
                     all,
                     record -> Change.in(record).filter(End.class::isInstance).isPresent());
-            String id = change.subject().id();
-            return Optional.of(store.write(id, StandstillMessage.write(change), 0, known)
-                    .orElseThrow(() -> new LocksUnavailableException(
-                            "The note " + id + " has a token, so no request can replace it. Delete that note.", null)));
+            return Optional.of(store.write(change.subject().id(), StandstillMessage.write(change), known));
         } catch (UnsupportedOperationException e) {
             return Optional.empty();
         }

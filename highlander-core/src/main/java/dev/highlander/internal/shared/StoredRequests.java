@@ -50,24 +50,23 @@ public final class StoredRequests {
     /**
      * Writes a record, with a version above those of all stored records.
      *
-     * @param token the token of the writer's term, or zero
      * @param known the highest version that the writer knows from elsewhere
-     * @return empty if a later term has written this record, which then stays as it is
+     * @throws LocksUnavailableException also if the note has a token, because nodes would prefer it to any request
      * @throws UnsupportedOperationException if the lock service has no place for notes
      */
-    public Optional<SharedRecord> write(String name, String content, long token, long known)
-            throws InterruptedException {
+    public SharedRecord write(String name, String content, long known) throws InterruptedException {
         String id = ids.get();
         for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
             Map<String, String> all = read().orElseThrow(UnsupportedOperationException::new);
             String expected = all.getOrDefault(name, "");
-            if (SharedRecord.of(name, expected).stamp().token() > token) {
-                return Optional.empty();
+            if (SharedRecord.of(name, expected).stamp().token() > 0) {
+                throw new LocksUnavailableException(
+                        "The note " + name + " has a token, so no request can replace it. Delete that note.", null);
             }
             long version = Math.max(known, SharedRecord.highestVersion(recordsIn(all)));
-            SharedRecord next = new SharedRecord(name, Stamp.above(version, token, id), content);
+            SharedRecord next = new SharedRecord(name, Stamp.above(version, 0, id), content);
             if (await(notes.replace(name, expected, next.text()))) {
-                return Optional.of(next);
+                return next;
             }
         }
         throw new LocksUnavailableException(

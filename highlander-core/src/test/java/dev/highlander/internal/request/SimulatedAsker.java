@@ -88,9 +88,8 @@ final class SimulatedAsker {
     private SharedRecord write(long known) {
         try {
             String id = change.subject().id();
-            SharedRecord written = new StoredRequests(world.notes, world::newId)
-                    .write(id, StandstillMessage.write(change), 0, known)
-                    .orElseThrow();
+            SharedRecord written =
+                    new StoredRequests(world.notes, world::newId).write(id, StandstillMessage.write(change), known);
             assertThat(written.stamp().version())
                     .as("the version of a note rises")
                     .isGreaterThan(world.versions.getOrDefault(id, 0L));

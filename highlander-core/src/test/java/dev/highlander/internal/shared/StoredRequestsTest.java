@@ -15,32 +15,33 @@ class StoredRequestsTest {
         return new SharedRecord("", new Stamp(token, version, "a"), content).text();
     }
 
-    private long write(String name, long token, long known) throws InterruptedException {
-        return store.write(name, "new", token, known).orElseThrow().stamp().version();
+    private long write(String name, long known) throws InterruptedException {
+        return store.write(name, "new", known).stamp().version();
     }
 
     @Test
     void a_version_is_above_all_stored_ones_and_the_known_one() throws InterruptedException {
         notes.keep("other", text(0, 7, "old"));
 
-        assertThat(write("job", 0, 3)).isEqualTo(8);
-        assertThat(write("job", 0, 20)).isEqualTo(21);
+        assertThat(write("job", 3)).isEqualTo(8);
+        assertThat(write("job", 20)).isEqualTo(21);
     }
 
     @Test
-    void a_write_under_an_earlier_token_loses() throws InterruptedException {
-        notes.beforeNextWrite(() -> notes.keep("job", text(5, 1, "later term")));
+    void a_note_with_a_token_is_not_replaced() {
+        notes.beforeNextWrite(() -> notes.keep("job", text(5, 1, "of a term")));
 
-        assertThat(store.write("job", "earlier term", 4, 100)).isEmpty();
-        assertThat(notes.all()).containsEntry("job", text(5, 1, "later term"));
-        assertThat(write("job", 5, 0)).isEqualTo(2);
+        assertThatThrownBy(() -> write("job", 100))
+                .isInstanceOf(LocksUnavailableException.class)
+                .hasMessageContaining("token");
+        assertThat(notes.all()).containsEntry("job", text(5, 1, "of a term"));
     }
 
     @Test
     void racing_writers_get_different_versions() throws InterruptedException {
         notes.beforeNextWrite(() -> notes.keep("job", text(0, 1, "rival")));
 
-        assertThat(write("job", 0, 0)).isEqualTo(2);
+        assertThat(write("job", 0)).isEqualTo(2);
     }
 
     @Test
@@ -52,7 +53,7 @@ class StoredRequestsTest {
             }
         });
 
-        assertThatThrownBy(() -> contested.write("job", "new", 0, 0))
+        assertThatThrownBy(() -> contested.write("job", "new", 0))
                 .isInstanceOf(LocksUnavailableException.class)
                 .hasMessageContaining("Other writers changed the same note");
     }
@@ -62,15 +63,15 @@ class StoredRequestsTest {
         notes.keep("job", "old");
 
         assertThat(StoredRequests.recordsIn(notes.all())).containsExactly(new SharedRecord("job", Stamp.NONE, "old"));
-        assertThat(write("job", 0, 0)).isEqualTo(1);
+        assertThat(write("job", 0)).isEqualTo(1);
     }
 
     @Test
     void a_forged_version_blocks_no_write() throws InterruptedException {
-        write("job", 0, Long.MAX_VALUE);
-        write("job", 0, Long.MAX_VALUE / 2);
+        write("job", Long.MAX_VALUE);
+        write("job", Long.MAX_VALUE / 2);
 
-        SharedRecord last = store.write("job", "last", 0, 0).orElseThrow();
+        SharedRecord last = store.write("job", "last", 0);
         assertThat(StoredRequests.recordsIn(notes.all())).containsExactly(last);
     }
 
