@@ -311,21 +311,32 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
     /** Asks who has {@code key}. Returns empty if no node answers in time: the key is free, or its holder runs an earlier version. */
     public static Optional<Location> locate(Messages nodes, Key key, Duration patience) throws InterruptedException {
         Key wanted = key.normal();
-        BlockingQueue<LocationMessage> heard = new LinkedBlockingQueue<>();
-        Subscription subscription = nodes.listen(text -> heard.addAll(LocationMessage.parse(text)));
-        try {
-            LocationMessage.write(List.of(new LocationMessage.Who(wanted))).forEach(nodes::send);
-            long end = Time.plus(Time.system().nanos(), patience.toNanos());
-            LocationMessage next = null;
+        Function<String, Stream<Location>> answersIn = text -> LocationMessage.parse(text).stream()
+                .<Location>flatMap(
+                        each -> each instanceof LocationMessage.At at ? Stream.of(at.where()) : Stream.empty())
+                .filter(where -> where.key().equals(wanted));
+        List<String> question = LocationMessage.write(List.of(new LocationMessage.Who(wanted)));
+        return firstAnswer(nodes, question, patience.toNanos(), patience.toNanos(), answersIn);
+    }
+
+    /** Sends {@code question} once in each round, until {@code answersIn} finds an answer in a text. Empty if none comes in time. */
+    public static <A> Optional<A> firstAnswer(
+            Messages nodes,
+            List<String> question,
+            long roundNanos,
+            long patienceNanos,
+            Function<String, Stream<A>> answersIn)
+            throws InterruptedException {
+        BlockingQueue<A> answers = new LinkedBlockingQueue<>();
+        Subscription subscription = nodes.listen(text -> answersIn.apply(text).forEach(answers::add));
+        try (subscription) {
+            long end = Time.plus(Time.system().nanos(), patienceNanos);
+            A answer;
             do {
-                if (next instanceof LocationMessage.At at && at.where().key().equals(wanted)) {
-                    return Optional.of(at.where());
-                }
-                next = heard.poll(end - Time.system().nanos(), TimeUnit.NANOSECONDS);
-            } while (next != null);
-            return Optional.empty();
-        } finally {
-            subscription.close();
+                question.forEach(nodes::send);
+                answer = answers.poll(roundNanos, TimeUnit.NANOSECONDS);
+            } while (answer == null && Time.system().nanos() < end);
+            return Optional.ofNullable(answer);
         }
     }
 }

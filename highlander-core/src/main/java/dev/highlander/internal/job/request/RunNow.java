@@ -20,15 +20,14 @@ import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
-import dev.highlander.lock.Subscription;
 import dev.highlander.spi.Access;
-import dev.highlander.time.Time;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -160,23 +159,10 @@ public final class RunNow {
     }
 
     private static Optional<Answer> await(Start start, Requester requester) throws InterruptedException {
-        BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
-        Subscription subscription = requester
-                .nodes()
-                .listen(text -> RunNowMessage.parse(text).stream()
-                        .flatMap(each -> each instanceof Answer answer ? Stream.of(answer) : Stream.empty())
-                        .filter(answer -> answer.call().equals(start.call()))
-                        .forEach(answers::add));
-        try {
-            long end = Time.plus(Time.system().nanos(), ANSWER_NANOS);
-            Answer answer = null;
-            while (answer == null && Time.system().nanos() < end) {
-                requester.nodes().send(RunNowMessage.write(start));
-                answer = answers.poll(ROUND_NANOS, TimeUnit.NANOSECONDS);
-            }
-            return Optional.ofNullable(answer);
-        } finally {
-            subscription.close();
-        }
+        Function<String, Stream<Answer>> answersIn = text -> RunNowMessage.parse(text).stream()
+                .flatMap(each -> each instanceof Answer answer ? Stream.of(answer) : Stream.empty())
+                .filter(answer -> answer.call().equals(start.call()));
+        List<String> question = List.of(RunNowMessage.write(start));
+        return Requester.firstAnswer(requester.nodes(), question, ROUND_NANOS, ANSWER_NANOS, answersIn);
     }
 }
