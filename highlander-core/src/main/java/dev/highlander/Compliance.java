@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The result of {@link Highlander#drain}, {@link Highlander#pause(String)}, or a request that ends one of them.
- * {@link Highlander#request} tells more.
+ * These methods are deprecated, because the {@link Receipt} of {@link Highlander#request} tells more.
  *
  * @param nodes the nodes that obey. Nodes of earlier versions neither obey nor answer
  * @param busy the nodes that may still run something: they had not stopped it within a minute, do not obey, or hold a key
@@ -32,7 +32,7 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
      * @param asker the name of the caller, for people who wonder why nothing runs
      * @param answers how long an answer may take
      * @throws IllegalStateException if the lock service can't be reached
-     * @deprecated This was public for the command line only. Use {@link Highlander#drain} or {@link Highlander#pause(String)}.
+     * @deprecated This was public for the command line only. Use {@link Highlander#request}.
      */
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
@@ -45,7 +45,7 @@ public record Compliance(List<String> nodes, List<String> busy, boolean lasting)
     /**
      * Ends a standstill. The parameters are those of {@link #begin}.
      *
-     * @deprecated This was public for the command line only. Use {@link Highlander#undrain} or {@link Highlander#resume(String)}.
+     * @deprecated This was public for the command line only. Use {@link Highlander#request}.
      */
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class

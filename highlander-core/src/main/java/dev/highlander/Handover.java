@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of {@link Highlander#stepDown(Key)} or {@link Highlander#move(Key, String)}.
+ * The result of {@link Highlander#stepDown(Key)} or {@link Highlander#move(Key, String)}. These methods are deprecated,
+ * because the {@link Receipt} of {@link Highlander#request} tells more.
  *
  * @param outcome whether the request was carried out
  * @param node the node that steps down, or that has the key after a move; empty unless the outcome is {@code DONE}
@@ -35,7 +36,7 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      * answers. The child may still be stopping then.
      *
      * @param asker the name of the caller, for the holder's log
-     * @deprecated This was public for the command line only. Use {@link Highlander#stepDown(Key)}.
+     * @deprecated This was public for the command line only. Use {@link Highlander#request}.
      */
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
@@ -49,7 +50,7 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      * nothing unless {@code to} is a standby.
      *
      * @param asker the name of the caller, for the logs of the nodes
-     * @deprecated This was public for the command line only. Use {@link Highlander#move(Key, String)}.
+     * @deprecated This was public for the command line only. Use {@link Highlander#request}.
      */
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class

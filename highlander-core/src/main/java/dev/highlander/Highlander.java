@@ -382,7 +382,7 @@ public final class Highlander implements AutoCloseable {
      * }
      * }</pre>
      *
-     * <p>Unlike {@link #drain} and {@link #pause(String)}, this refuses a name that nobody knows, and says who did not answer.
+     * <p>A name that nobody knows is refused, unless the request is {@linkplain Request#force() forced}.
      *
      * @throws LocksUnavailableException if the lock service can't be asked, or if this node may not store the request there
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
@@ -411,7 +411,9 @@ public final class Highlander implements AutoCloseable {
      * answers, for at most a minute. {@link Singleton#stepDown} does the same for a singleton on this node.
      *
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
+     * @deprecated Use {@link #request} with {@link Request#stepDown(Key)}, which also waits for the child to stop.
      */
+    @Deprecated(since = "0.4.0")
     public Handover stepDown(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
         return Requester.stepDown(messages(), key, asker(), PATIENCE);
@@ -419,7 +421,10 @@ public final class Highlander implements AutoCloseable {
 
     /**
      * Calls {@link #stepDown(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given.
+     *
+     * @deprecated Use {@link #request} with {@link Request#stepDown(String)}, which also waits for the child to stop.
      */
+    @Deprecated(since = "0.4.0")
     public Handover stepDown(String key) throws InterruptedException {
         return stepDown(Key.of(key));
     }
@@ -430,7 +435,9 @@ public final class Highlander implements AutoCloseable {
      *
      * @param node the name of a {@linkplain Locks#node() node}
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
+     * @deprecated Use {@link #request} with {@link Request#move(Key, String)}.
      */
+    @Deprecated(since = "0.4.0")
     public Handover move(Key key, String node) throws InterruptedException {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(node, "node");
@@ -440,30 +447,35 @@ public final class Highlander implements AutoCloseable {
     /**
      * Calls {@link #move(Key, String)} with {@code Key.of(key)}. A child's key is its id, unless another key was
      * given.
+     *
+     * @deprecated Use {@link #request} with {@link Request#move(String, String)}.
      */
+    @Deprecated(since = "0.4.0")
     public Handover move(String key, String node) throws InterruptedException {
         return move(Key.of(key), node);
     }
 
     /**
-     * Stops all singletons on a node, and keeps it from claiming keys until somebody {@linkplain #undrain undrains} it.
-     * Other nodes take over. Waits until the node has stopped everything, for at most a minute.
-     *
-     * <p>The drain outlasts a restart of the node if the lock service keeps notes ({@link Locks#notes()}): tables, lock
-     * files, or a Postgres with a ledger. Otherwise {@link Compliance#lasting} is false, and the drain ends with the
-     * process.
+     * {@linkplain Request#drain Drains} a node, and waits until it has stopped everything, for at most a minute.
      *
      * @param node the name that the node was given. A node without one goes by the name of its machine. Any name is
      *     taken; {@link #request} refuses a misspelt one
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}
      * @throws IllegalStateException if the lock service can't be reached, or if this node may not store the request there
+     * @deprecated Use {@code request(Request.drain(node).force())}.
      */
+    @Deprecated(since = "0.4.0")
     public Compliance drain(String node) throws InterruptedException {
         Objects.requireNonNull(node, "node");
         return comply(Request.of(Standstill.Kind.NODE, node, true));
     }
 
-    /** Lets a node that was {@linkplain #drain drained} claim its keys again. */
+    /**
+     * Lets a node that was {@linkplain #drain drained} claim its keys again.
+     *
+     * @deprecated Use {@code request(Request.undrain(node).force())}.
+     */
+    @Deprecated(since = "0.4.0")
     public Compliance undrain(String node) throws InterruptedException {
         Objects.requireNonNull(node, "node");
         return comply(Request.of(Standstill.Kind.NODE, node, false));
@@ -472,24 +484,42 @@ public final class Highlander implements AutoCloseable {
     /**
      * Stops the singleton of {@code key} on all nodes until somebody {@linkplain #resume resumes} it. The rules of
      * {@link #drain} apply. If the lock service keeps no notes, the pause lasts while a node remembers it.
+     *
+     * @deprecated Use {@code request(Request.pause(key).force())}.
      */
+    @Deprecated(since = "0.4.0")
     public Compliance pause(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
         return comply(Request.pause(key).force());
     }
 
-    /** Calls {@link #pause(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
+    /**
+     * Calls {@link #pause(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given.
+     *
+     * @deprecated Use {@code request(Request.pause(key).force())}.
+     */
+    @Deprecated(since = "0.4.0")
     public Compliance pause(String key) throws InterruptedException {
         return pause(Key.of(key));
     }
 
-    /** Lets nodes claim a {@linkplain #pause paused} key again. */
+    /**
+     * Lets nodes claim a {@linkplain #pause paused} key again.
+     *
+     * @deprecated Use {@code request(Request.resume(key).force())}.
+     */
+    @Deprecated(since = "0.4.0")
     public Compliance resume(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
         return comply(Request.resume(key).force());
     }
 
-    /** Calls {@link #resume(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
+    /**
+     * Calls {@link #resume(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given.
+     *
+     * @deprecated Use {@code request(Request.resume(key).force())}.
+     */
+    @Deprecated(since = "0.4.0")
     public Compliance resume(String key) throws InterruptedException {
         return resume(Key.of(key));
     }

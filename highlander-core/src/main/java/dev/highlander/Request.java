@@ -54,17 +54,29 @@ public final class Request {
         return Node.named(Objects.requireNonNull(node, "node")).name();
     }
 
-    /** See {@link Highlander#drain}. */
+    /**
+     * Stops all singletons on a node, and keeps it from claiming keys until somebody {@linkplain #undrain undrains} it.
+     * Other nodes take over. The receipt comes when the node has stopped everything.
+     *
+     * <p>The drain outlasts a restart of the node if the lock service {@linkplain dev.highlander.lock.Locks#notes() keeps notes}.
+     * A peer cluster and a Postgres without a ledger keep none, so {@link Receipt#lasting} is false there, and the drain ends with
+     * the process.
+     *
+     * @param node the name that the node was given. A node without one goes by the name of its machine
+     */
     public static Request drain(String node) {
         return new Request(Action.DRAIN, checked(node), null, false);
     }
 
-    /** See {@link Highlander#undrain}. */
+    /** Lets a node that was {@linkplain #drain drained} claim its keys again. */
     public static Request undrain(String node) {
         return new Request(Action.UNDRAIN, checked(node), null, false);
     }
 
-    /** See {@link Highlander#pause(Key)}. */
+    /**
+     * Stops the singleton of {@code key} on all nodes until somebody {@linkplain #resume(Key) resumes} it. The rules of
+     * {@link #drain} apply. If the lock service keeps no notes, the pause lasts while a node remembers it.
+     */
     public static Request pause(Key key) {
         return ofKey(Action.PAUSE, key, null);
     }
@@ -73,7 +85,7 @@ public final class Request {
         return pause(Key.of(key));
     }
 
-    /** See {@link Highlander#resume(Key)}. */
+    /** Lets nodes claim a {@linkplain #pause(Key) paused} key again. */
     public static Request resume(Key key) {
         return ofKey(Action.RESUME, key, null);
     }
@@ -82,7 +94,10 @@ public final class Request {
         return resume(Key.of(key));
     }
 
-    /** See {@link Highlander#stepDown(Key)}. */
+    /**
+     * Asks the holder of {@code key} to stop the child and to leave the key to others for a minute. The receipt comes when the
+     * holder has released the key. {@link Singleton#stepDown} does the same for a singleton on this node.
+     */
     public static Request stepDown(Key key) {
         return ofKey(Action.STEP_DOWN, key, null);
     }
@@ -91,7 +106,12 @@ public final class Request {
         return stepDown(Key.of(key));
     }
 
-    /** See {@link Highlander#move(Key, String)}. */
+    /**
+     * Hands {@code key} over to {@code node}, which must be a standby. The holder stops its child, and all other nodes leave the
+     * key to the target. The receipt comes when the target has the key.
+     *
+     * @param node the name of a {@linkplain dev.highlander.lock.Locks#node() node}
+     */
     public static Request move(Key key, String node) {
         return ofKey(Action.MOVE, key, checked(node));
     }

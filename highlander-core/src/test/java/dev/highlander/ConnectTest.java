@@ -49,7 +49,7 @@ class ConnectTest {
         assertThat(relay.state()).isEqualTo(State.CLOSED);
         assertThat(first.locks().condition().phase()).isEqualTo(Phase.CLOSED);
         assertThatThrownBy(first::status).hasMessageContaining("is closed");
-        assertThatThrownBy(() -> first.pause("relay")).hasMessageContaining("is closed");
+        assertThatThrownBy(() -> first.request(Request.pause("relay").force())).hasMessageContaining("is closed");
         first.close();
         try (Highlander second = Highlander.connect(settings("second"))) {
             assertThat(running(second, "relay").isRunning()).isTrue();
@@ -127,7 +127,8 @@ class ConnectTest {
         LockSettings billing = settings("first").namespace(new Namespace("billing"));
         try (Highlander highlander = Highlander.connect(billing)) {
             long token = running(highlander, "relay").term().orElseThrow().token();
-            assertThat(highlander.pause("report").lasting()).isTrue();
+            assertThat(highlander.request(Request.pause("report").force()).lasting())
+                    .isTrue();
 
             Status status = highlander.status();
 

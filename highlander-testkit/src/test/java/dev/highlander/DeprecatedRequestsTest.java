@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 
-/** The static methods that 0.2.0 released for the command line still reach the nodes. */
+/** The methods that 0.2.0 released for requests still reach the nodes. */
 @SuppressWarnings("deprecation")
 @Tag("thorough")
 class DeprecatedRequestsTest extends NodesOfOneMachine {
@@ -92,6 +92,20 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
 
         assertThat(ended.nodes()).containsExactly("a");
         assertThat(first.awaitRunning(PATIENCE)).isTrue();
+    }
+
+    @Test
+    @Execution(CONCURRENT)
+    void a_drain_and_its_end_take_a_name_that_nobody_knows() throws Exception {
+        Highlander operator = nodes.get(0);
+
+        assertThat(operator.drain("unknown").lasting()).isTrue();
+        assertThat(Standstill.ofNotes(storedNotes()))
+                .extracting(Standstill::name)
+                .containsExactly("unknown");
+
+        assertThat(operator.undrain("unknown").lasting()).isTrue();
+        assertThat(Standstill.ofNotes(storedNotes())).isEmpty();
     }
 
     private Map<String, String> storedNotes() throws Exception {

@@ -48,6 +48,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     @Test
     @Execution(CONCURRENT)
+    @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void any_node_can_ask_the_holder_to_step_down() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(PATIENCE)).isTrue();
@@ -64,6 +65,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     @Test
     @Execution(CONCURRENT)
+    @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void a_singleton_moves_to_the_node_that_is_named_and_passes_over_all_others() throws Exception {
         List<Singleton> all = new ArrayList<>();
         for (String name : List.of("a", "b", "c", "d")) {
@@ -79,6 +81,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     @Test
     @Execution(CONCURRENT)
+    @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void a_paused_key_runs_nowhere_until_it_is_resumed() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(PATIENCE)).isTrue();
@@ -122,6 +125,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     @Test
     @Execution(CONCURRENT)
+    @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void nothing_moves_to_a_node_that_does_not_wait_for_the_key() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(PATIENCE)).isTrue();

@@ -61,7 +61,7 @@ public interface Locks extends AutoCloseable {
 
     /**
      * The store of texts for nodes that start later. Empty by default, for a service that stores nothing. A
-     * {@linkplain dev.highlander.Highlander#drain drain} then ends with the process of its node.
+     * {@linkplain dev.highlander.Request#drain drain} then ends with the process of its node.
      */
     default Optional<Notes> notes() {
         return Optional.empty();

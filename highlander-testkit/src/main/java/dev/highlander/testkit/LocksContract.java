@@ -3,9 +3,9 @@ package dev.highlander.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.Compliance;
-import dev.highlander.Handover;
 import dev.highlander.Highlander;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.Transition;
@@ -21,6 +21,7 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Roster;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
@@ -672,13 +673,9 @@ public abstract class LocksContract extends JobsContract {
         try (Singleton first = with(a).start(key, child)) {
             assertThat(first.awaitRunning(patience())).isTrue();
             try (Singleton second = with(b).start(key, child)) {
-                Handover last;
-                long end = System.nanoTime() + patience().toNanos();
-                do { // asks again while the second node is not connected yet
-                    last = with(a).move(key, b.node().name());
-                } while (last.outcome() == Handover.Outcome.NOT_WAITING && System.nanoTime() < end);
+                Receipt moved = moved(with(a), Request.move(key, b.node().name()));
 
-                assertThat(last.outcome()).as("%s", last).isEqualTo(Handover.Outcome.DONE);
+                assertThat(moved.outcome()).as("%s", moved).isEqualTo(Receipt.Outcome.DONE);
                 assertThat(second.awaitRunning(patience())).isTrue();
                 assertThat(first.isRunning()).isFalse();
             }
@@ -696,7 +693,8 @@ public abstract class LocksContract extends JobsContract {
         ChildSpec child = ChildSpec.service("moved", () -> () -> {});
         try (Singleton first = with(a).start(key, child)) {
             assertThat(first.awaitRunning(patience())).isTrue();
-            Compliance drain = obeyed(() -> operator.drain("drained"));
+            Receipt drain =
+                    obeyed(() -> operator.request(Request.drain("drained").force()));
             assertThat(drain.lasting()).isEqualTo(a.notes().isPresent());
             assertThat(first.state()).isEqualTo(State.STANDBY);
             assertThat(first.standstill()).isPresent();
@@ -720,7 +718,7 @@ public abstract class LocksContract extends JobsContract {
                 assertThat(changes).isEmpty();
             }
 
-            obeyed(() -> operator.undrain("drained"));
+            obeyed(() -> operator.request(Request.undrain("drained").force()));
             assertThat(first.awaitRunning(patience())).isTrue();
             assertThat(first.standstill()).isEmpty();
         }
@@ -813,10 +811,26 @@ public abstract class LocksContract extends JobsContract {
         }
     }
 
-    /** Asks again while a node is so new or so busy that it has not answered. */
-    private Compliance obeyed(Callable<Compliance> request) throws Exception {
+    /** Asks again while the target is not connected yet, or the asker is too busy to hear its own message. */
+    private Receipt moved(Highlander asker, Request move) throws InterruptedException {
         long end = System.nanoTime() + patience().toNanos();
-        Compliance last = request.call();
+        while (System.nanoTime() < end) {
+            try {
+                Receipt receipt = asker.request(move);
+                if (receipt.outcome() != Receipt.Outcome.NOT_DONE) {
+                    return receipt;
+                }
+            } catch (LocksUnavailableException e) {
+                // If this lasts, the last attempt reports it.
+            }
+        }
+        return asker.request(move);
+    }
+
+    /** Asks again while a node is so new or so busy that it has not answered. */
+    private Receipt obeyed(Callable<Receipt> request) throws Exception {
+        long end = System.nanoTime() + patience().toNanos();
+        Receipt last = request.call();
         while (last.nodes().isEmpty() && System.nanoTime() < end) {
             last = request.call();
         }

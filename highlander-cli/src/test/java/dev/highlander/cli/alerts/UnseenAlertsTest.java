@@ -120,31 +120,31 @@ class UnseenAlertsTest {
         ScrapedNode b = start(front, "b", files());
         b.await("standby");
 
-        operator.pause(KEY);
+        operator.request(Request.pause(KEY).force());
         Scrape[] paused = {awaitIdle(a, "highlander_paused"), awaitIdle(b, "highlander_paused")};
         timeline.then(ofHours(12), paused);
         timeline.then(ofMinutes(5), paused[0]); // a failed scrape
         timeline.then(ofHours(11), paused);
         timeline.then(ofHours(2), paused).fires("HighlanderLongPause");
 
-        operator.drain("a");
-        operator.resume(KEY);
+        operator.request(Request.drain("a").force());
+        operator.request(Request.resume(KEY).force());
         Scrape[] drained = {awaitIdle(a, "highlander_drained"), b.await("running")};
         timeline.then(ofMinutes(20), drained).fires("HighlanderLongPause"); // it ends a little later
         timeline.then(ofHours(23), drained);
         timeline.then(ofHours(2), drained).fires("HighlanderLongDrain");
 
-        operator.undrain("a");
+        operator.request(Request.undrain("a").force());
         Scrape[] healthy = {a.await(scrape -> scrape.sum("highlander_drained") == 0), drained[1]};
         timeline.then(ofMinutes(20), healthy).fires("HighlanderLongDrain");
         timeline.then(ofMinutes(20), healthy);
 
-        operator.drain("b");
-        operator.drain("a");
+        operator.request(Request.drain("b").force());
+        operator.request(Request.drain("a").force());
         timeline.then(ofMinutes(10), awaitIdle(a, "highlander_drained"), awaitIdle(b, "highlander_drained"))
                 .fires("HighlanderNobodyRuns");
 
-        operator.pause(KEY);
+        operator.request(Request.pause(KEY).force());
         timeline.then(ofMinutes(10), awaitIdle(a, "highlander_paused"), awaitIdle(b, "highlander_paused"));
         timeline.verify(directory);
     }

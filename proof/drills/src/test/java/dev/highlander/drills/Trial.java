@@ -1,12 +1,14 @@
 package dev.highlander.drills;
 
-import dev.highlander.Compliance;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
 import dev.highlander.drills.Copies.Copy;
 import dev.highlander.drills.Cut.Point;
 import dev.highlander.drills.judge.Figures;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.lock.Bounds;
 import dev.highlander.lock.Bounds.Mishap;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -193,8 +195,12 @@ final class Trial {
             case CLAIM -> node(Part.NEXT).claim();
             case TAKEOVER -> node(Part.HOLDER).relay.resetForGood();
             case HANDOVER -> node(Part.HOLDER).stop(threads);
-            case MOVE -> log("move: " + node(Part.ASKER).highlander.move(KEY, node(Part.NEXT).name));
-            case DRAIN -> log("drain: " + node(Part.ASKER).highlander.drain(node(Part.HOLDER).name));
+            case MOVE -> log("move: " + node(Part.ASKER).highlander.request(Request.move(KEY, node(Part.NEXT).name)));
+            case DRAIN ->
+                log("drain: "
+                        + node(Part.ASKER)
+                                .highlander
+                                .request(Request.drain(node(Part.HOLDER).name).force()));
             case PAUSE -> pauseAndResume(node(Part.ASKER));
         }
         int moved = scene == Scene.PAUSE ? 0 : scene == Scene.MOVE ? 1 : Copies.KEYS.size();
@@ -207,7 +213,7 @@ final class Trial {
 
     /** An operator whose request may have failed goes to another node, and repeats it there until it is accepted. */
     private void pauseAndResume(SweepNode asker) throws Exception {
-        isAccepted("pause", () -> asker.highlander.pause(KEY));
+        isAccepted("pause", () -> asker.highlander.request(Request.pause(KEY).force()));
         if (asker.relay.isPartitioned() || !resume(asker) || asker.relay.cutAt().isPresent()) {
             SweepNode other = asker.relay.cutAt().isPresent() ? node(Part.NEXT) : asker;
             require("a resumption", () -> resume(other));
@@ -216,14 +222,15 @@ final class Trial {
 
     private boolean resume(SweepNode asker) throws Exception {
         resumedAt = MachineClock.nanos();
-        return isAccepted("resume", () -> asker.highlander.resume(KEY));
+        return isAccepted(
+                "resume", () -> asker.highlander.request(Request.resume(KEY).force()));
     }
 
-    private boolean isAccepted(String name, Callable<Compliance> request) throws Exception {
+    private boolean isAccepted(String name, Callable<Receipt> request) throws Exception {
         try {
             log(name + ": " + request.call());
             return true;
-        } catch (IllegalStateException e) {
+        } catch (LocksUnavailableException e) {
             log(name + ": " + e);
             return false;
         }

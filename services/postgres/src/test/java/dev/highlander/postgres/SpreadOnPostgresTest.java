@@ -2,8 +2,9 @@ package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.Compliance;
 import dev.highlander.Highlander;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.Transition;
 import dev.highlander.lock.Lease;
@@ -104,13 +105,13 @@ final class SpreadOnPostgresTest {
         assertThat(running(up.get(0))).isEqualTo(KEYS);
         awaitAgreement();
 
-        Compliance drained = up.get(1).drain("a");
+        Receipt drained = up.get(1).request(Request.drain("a").force());
         assertThat(drained.busy()).isEmpty();
         assertThat(running(up.get(0))).isZero();
         awaitAllRunning();
         assertSpread();
 
-        Compliance unused = up.get(1).undrain("a");
+        Receipt unused = up.get(1).request(Request.undrain("a").force());
         starts.clear();
         for (Highlander node : up) {
             awaitAgreement();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.Highlander;
+import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.lock.Lease;
@@ -61,7 +62,8 @@ class SwitchedOffTest {
                             .toBodilessEntity()
                             .block())
                     .hasMessageContainingAll("mail-relay", "highlander.enabled=false");
-            assertThatThrownBy(() -> beans.highlander().pause("mail-relay"))
+            assertThatThrownBy(() -> beans.highlander()
+                            .request(Request.pause("mail-relay").force()))
                     .hasMessageContaining("highlander.enabled=false");
             assertThatThrownBy(() -> beans.highlander().status()).hasMessageContaining("highlander.enabled=false");
         });

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
+import dev.highlander.Request;
 import dev.highlander.Standstill;
 import dev.highlander.Status;
 import dev.highlander.embedded.Ports;
@@ -55,7 +56,8 @@ class PostgresProviderTest {
                 highlander.run("relay", term -> new CountDownLatch(1).await());
                 await().atMost(Nodes.PATIENCE)
                         .until(() -> highlander.locks().condition().isReached());
-                assertThat(highlander.pause("report").lasting()).isTrue();
+                assertThat(highlander.request(Request.pause("report").force()).lasting())
+                        .isTrue();
 
                 await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
                     Status status = highlander.status();

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.actuator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
+import dev.highlander.Request;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.HighlanderEndpoint;
@@ -90,7 +91,8 @@ class EndpointRequestsTest {
     @Test
     void a_store_that_cannot_be_used_is_named() {
         application().run(context -> {
-            context.getBean(Highlander.class).pause("other"); // creates the folder of the notes
+            context.getBean(Highlander.class)
+                    .request(Request.pause("other").force()); // creates the folder of the notes
             try (DirectoryStream<Path> folders = Files.newDirectoryStream(directory, "notes-*")) {
                 Path notes = folders.iterator().next();
                 FileSystemUtils.deleteRecursively(notes);
