@@ -191,7 +191,10 @@ public final class JobSpec {
     /**
      * Shares the ticks of a calendar with Spring applications of Highlander 0.2.0, which record them under {@code id} beside a
      * ledger. The starter sets this.
+     *
+     * @deprecated Only Highlander needs this, for upgrades from 0.2.0.
      */
+    @Deprecated(since = "0.4.0")
     @CheckReturnValue
     public JobSpec formerId(String id) {
         Objects.requireNonNull(id, "id");
@@ -251,6 +254,12 @@ public final class JobSpec {
         return settings.errorHandler;
     }
 
+    /**
+     * Returns the id that {@link #formerId(String)} has set.
+     *
+     * @deprecated Only Highlander needs this, for upgrades from 0.2.0.
+     */
+    @Deprecated(since = "0.4.0")
     public Optional<String> formerId() {
         return settings.formerId;
     }

@@ -65,12 +65,19 @@ public interface JobRecords {
      * Empty by default: only Postgres with a ledger has that table. This works whatever {@link #absence()} says.
      *
      * @param schedule the id of the schedule in that table
+     * @deprecated Only Highlander needs this, for upgrades from 0.2.0. Do not call or override it.
      */
+    @Deprecated(since = "0.4.0")
     default Optional<Instant> enterFormerTicks(Key key, String schedule, long token) {
         return Optional.empty();
     }
 
-    /** Records in the table of {@link #enterFormerTicks} that a tick begins. Returns false if that tick or a later term has begun. */
+    /**
+     * Records in the table of {@link #enterFormerTicks} that a tick begins. Returns false if that tick or a later term has begun.
+     *
+     * @deprecated Only Highlander needs this, for upgrades from 0.2.0. Do not call or override it.
+     */
+    @Deprecated(since = "0.4.0")
     default boolean beginFormerTick(Key key, String schedule, long token, Instant tick) {
         return true;
     }

@@ -55,6 +55,7 @@ public final class Ledger {
                 && refused.problem().code().equals(LedgerProblems.NO_LEDGER);
     }
 
+    @SuppressWarnings("deprecation") // only this table has the exit statuses of terms
     private List<Run> runsOf(List<LedgerTerm> terms, Consumer<String> gap) {
         try {
             return allRuns().ofTerms(terms.stream().map(LedgerTerm::token).toList());

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the record of one job for one term: in the store, or else by telling the other nodes. A term keeps the way that it
  * found at its first read. All methods and callbacks run on the agenda of the jobs.
  */
+@SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
 final class JobRecordWriter {
     private final OpenJob job;
     private final JobStorage storage;

@@ -322,7 +322,9 @@ public final class ClusterBuilder {
      * {@link #peers} or {@link #dns}. At least one member must answer. A member that takes more than a second is shown as silent.
      *
      * @throws IllegalArgumentException if the settings give no addresses of members to ask
+     * @deprecated Use {@link dev.highlander.Status#of(dev.highlander.lock.LockSettings)}, which works with every lock service.
      */
+    @Deprecated(since = "0.4.0")
     public KeyDirectory keyDirectory(String cluster) {
         StatusFormat format = formatOutside(cluster);
         return new RemoteDirectory(namespace, () -> format, this::askedOutside, PATIENCE);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** A visitor could not tell which members had not answered, because it knew only the names of those that claim a key. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("deprecation") // tests methods that are deprecated for applications
 class VisitorAndSilentMembersTest {
     private final String cluster = "silent-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(3);

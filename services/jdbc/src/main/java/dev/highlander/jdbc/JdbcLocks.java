@@ -300,7 +300,12 @@ public final class JdbcLocks implements Locks {
             return listen(Listen.parse(address));
         }
 
-        /** Like {@link #listen(String)}, for a setting that a lock service provider has read. */
+        /**
+         * Like {@link #listen(String)}, for a setting that a lock service provider has read.
+         *
+         * @deprecated Use {@link #listen(String)}.
+         */
+        @Deprecated(since = "0.4.0")
         public Builder listen(Listen setting) {
             listen = Objects.requireNonNull(setting, "listen");
             return this;

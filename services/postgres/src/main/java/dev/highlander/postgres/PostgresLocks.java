@@ -391,7 +391,10 @@ public final class PostgresLocks implements Locks {
         /**
          * Sets the sentence that tells users how to turn {@link #jobRecords()} on. This is for a framework whose users don't see
          * this builder.
+         *
+         * @deprecated Only Highlander's own front ends need this.
          */
+        @Deprecated(since = "0.4.0")
         public Builder jobRecordsHint(String sentence) {
             jobRecordsHint = Objects.requireNonNull(sentence, "sentence");
             return this;
@@ -453,7 +456,12 @@ public final class PostgresLocks implements Locks {
             return listen(Listen.parse(where));
         }
 
-        /** Works like {@link #listen(String)}, for a framework that has read the setting already. */
+        /**
+         * Works like {@link #listen(String)}, for a framework that has read the setting already.
+         *
+         * @deprecated Use {@link #listen(String)}.
+         */
+        @Deprecated(since = "0.4.0")
         public Builder listen(Listen setting) {
             listen = Objects.requireNonNull(setting, "setting");
             return this;
@@ -490,7 +498,10 @@ public final class PostgresLocks implements Locks {
          * Returns the directory of the namespace's keys, for a program that is not a node. It connects only while it is read.
          *
          * @throws IllegalArgumentException as {@link #connect()} does
+         * @deprecated Use {@link dev.highlander.Status#of(dev.highlander.lock.LockSettings)}, which works with every lock service.
+         *     Without a URL, connect and use {@link dev.highlander.Highlander#status()}.
          */
+        @Deprecated(since = "0.4.0")
         public KeyDirectory keyDirectory() {
             return KeyReader.directory(connector("highlander-status"), namespace);
         }
@@ -499,7 +510,9 @@ public final class PostgresLocks implements Locks {
          * Lets a program that is not a node use the namespace's records of jobs until {@code work} returns. It creates no table.
          *
          * @throws IllegalArgumentException as {@link #connect()} does
+         * @deprecated Use {@link dev.highlander.job.JobStatus#allOf(dev.highlander.lock.LockSettings)} to read the records.
          */
+        @Deprecated(since = "0.4.0")
         public <T> T visitJobRecords(Function<JobRecords, T> work) {
             try (PostgresJobRecords records = new PostgresJobRecords(connector("highlander-jobs"), namespace)) {
                 return work.apply(records);

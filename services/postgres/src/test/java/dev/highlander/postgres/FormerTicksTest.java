@@ -23,6 +23,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** The table {@code highlander_ticks}, which new nodes share with nodes of 0.2.0. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
+@SuppressWarnings("deprecation") // tests methods that are deprecated for applications
 final class FormerTicksTest {
     private static final Key KEY = Key.of("report");
     private static final String DAILY = "Reports.daily 0 30 2 * * *";

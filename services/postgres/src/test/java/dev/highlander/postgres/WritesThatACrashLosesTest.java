@@ -16,6 +16,7 @@ final class WritesThatACrashLosesTest {
     private static final String ID = UUID.randomUUID().toString();
 
     @Test
+    @SuppressWarnings("deprecation") // tests a method that is deprecated for applications
     void each_write_waits_for_the_disk_whatever_the_role_says() throws Exception {
         try (OwnDatabase database = new OwnDatabase()) {
             database.openLedger();

@@ -206,6 +206,7 @@ final class JobSim {
         }
     }
 
+    @SuppressWarnings("deprecation") // simulates the table of ticks of 0.2.0
     private Job job(String name, long kind) {
         long period = List.of(10, 60, 7, 45, 5).get((int) kind) * SECOND;
         Schedule schedule = kind == 0

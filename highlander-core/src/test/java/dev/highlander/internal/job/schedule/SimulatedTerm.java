@@ -124,6 +124,7 @@ final class SimulatedTerm {
         }
     }
 
+    @SuppressWarnings("deprecation") // simulates the table of ticks of 0.2.0
     private final class Runner {
         private final Job job;
         private final JobMachine machine;

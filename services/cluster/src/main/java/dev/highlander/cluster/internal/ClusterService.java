@@ -25,6 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** One peer cluster. */
+@SuppressWarnings("deprecation") // the builder's directory is deprecated only for applications
 final class ClusterService implements LockService {
     /** How long a node may take to answer. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The records of jobs in Postgres: the table {@code highlander_jobs}, {@link TickTable} and {@link OutputTable},
  * on one {@link JobConnection}.
  */
+@SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
 public final class PostgresJobRecords implements JobRecords, OutputStore.Source, AutoCloseable {
     private static final String NAME = "highlander-jobs";
     /** A visitor has no lease. This one gives it the time limits of other visits. */

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param jobRecordsHint tells the user how to turn the records of jobs on
  * @param listen the setting for certificates of death
  */
+@SuppressWarnings("deprecation") // uses methods of the builder that are deprecated only for applications
 public record PostgresService(
         Namespace namespace,
         DatabaseUrl url,

@@ -57,6 +57,7 @@ public final class PostgresService {
     }
 
     /** Lets the properties {@code highlander.postgres.*} override the application's settings. */
+    @SuppressWarnings("deprecation") // the hint is deprecated only for applications
     private PostgresLocks.Builder builder(Properties driver) {
         driver.putAll(driverProperties);
         return PostgresProvider.builder(ServiceUrl.ofValues(settings, Context.PLAIN))
@@ -64,7 +65,7 @@ public final class PostgresService {
                 .lease(settings.lease().orElse(Lease.DEFAULT))
                 .namespace(settings.namespace())
                 .node(settings.node().orElseThrow())
-                .listen(listen)
+                .listen(listen.toString())
                 .jobRecordsHint("Set highlander.postgres.job-records=true.");
     }
 

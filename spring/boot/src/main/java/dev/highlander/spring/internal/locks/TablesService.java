@@ -27,7 +27,7 @@ final class TablesService {
                 .lease(settings.lease().orElse(Lease.DEFAULT))
                 .namespace(settings.namespace())
                 .node(settings.node().orElseThrow())
-                .listen(listen)
+                .listen(listen.toString())
                 .connect();
     }
 }

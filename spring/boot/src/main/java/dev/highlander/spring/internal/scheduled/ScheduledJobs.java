@@ -118,6 +118,7 @@ public final class ScheduledJobs {
                 .max(Comparator.naturalOrder());
     }
 
+    @SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
     private ChildSpec child(Function<String, SchedulerSettings> schedulers) {
         Map<Method, String> groups = groups(schedulers);
         Set<String> formerIds = new HashSet<>();
