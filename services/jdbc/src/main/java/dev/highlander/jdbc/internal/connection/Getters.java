@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the getters of pools and drivers by name, so that Highlander depends on none of them. A missing getter gives null. */
-enum Getters {
+public enum Getters {
     /** For a log-in, which must not rest on a guess: only public API counts, and a getter that fails is an error. */
     STRICT,
-    /** For identifying the database: the getters of a non-public class count too, and a getter that fails is skipped. */
+    /** For identifying a database or a warning: the getters of a non-public class count too, and a getter that fails is skipped. */
     LENIENT;
 
     /** Returns the first value of these getters that is {@code wanted}. */
@@ -29,8 +29,7 @@ enum Getters {
     }
 
     /** Calls each getter on the value of the one before. */
-    @Nullable
-    Object value(Object from, String... getters) {
+    public @Nullable Object value(Object from, String... getters) {
         Object value = from;
         for (String getter : getters) {
             value = value == null ? null : call(value, getter);

@@ -1,11 +1,14 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.jdbc.internal.connection.Getters;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
+import java.sql.SQLWarning;
 import java.util.Arrays;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies the errors of all drivers. The vendor's error code takes precedence over the SQL state, because SQL Server gives
@@ -85,6 +88,18 @@ public final class Errors {
     /** MySQL, Oracle and HSQLDB give one error for a table that is missing and for one that this user may not read. */
     static boolean mayBeMissingTable(SQLException e) {
         return Set.of(1142, 942, -5501).contains(e.getErrorCode());
+    }
+
+    /**
+     * Postgres reports a cancelled wait for a synchronous standby as a success with a warning. The server's routine identifies
+     * that warning, because its state is the general one and its message is translated.
+     */
+    static void refuseCancelledCommit(@Nullable SQLWarning first) throws SQLWarning {
+        for (SQLWarning each = first; each != null; each = each.getNextWarning()) {
+            if ("SyncRepWaitForLSN".equals(Getters.LENIENT.value(each, "getServerErrorMessage", "getRoutine"))) {
+                throw each;
+            }
+        }
     }
 
     static boolean isDuplicate(SQLException e) {

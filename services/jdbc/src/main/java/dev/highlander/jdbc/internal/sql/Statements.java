@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class Statements {
     private static final long MILLI = 1_000_000L;
     private static final Pattern TABLE = Pattern.compile("\\b(from|into|update|join|table|exists|on) (?=highlander_)");
+    /** The role's settings must neither skip the wait for the standbys, nor hide the warning that it was cancelled. */
+    private static final String DURABLY =
+            ", set_config('synchronous_commit', 'on', true), set_config('client_min_messages', 'warning', true)";
 
     private final Connection connection;
     private final Dialect dialect;
@@ -99,6 +102,14 @@ public final class Statements {
 
     boolean leavesSession() {
         return leavesSession;
+    }
+
+    /**
+     * Whether a write succeeds only once the synchronous standbys of Postgres have it. Keys don't need that, because all nodes wait
+     * after a failover.
+     */
+    boolean waitsForStandbys() {
+        return leavesSession && dialect == Dialect.POSTGRES;
     }
 
     /** Returns statements for the tables of {@code schema}, which is spelled as in the catalog. */
@@ -265,7 +276,7 @@ public final class Statements {
     private <T> T executeOnPostgres(Sql sql, ResultReader<T> result) throws SQLException {
         StringBuilder text = new StringBuilder("select set_config('lock_timeout', '" + lockWaitMillis() + "', true),"
                 + " set_config('statement_timeout', '" + lease.length().toMillis() + "', true)"
-                + (leavesSession ? ", set_config('synchronous_commit', 'on', true); " : "; "));
+                + (waitsForStandbys() ? DURABLY : "") + "; ");
         String[] parts = sql.text().split("\\?", -1);
         for (int i = 0; i < parts.length; i++) {
             text.append(qualified(parts[i]))
@@ -274,6 +285,9 @@ public final class Statements {
         try (Statement statement = connection.createStatement()) {
             statement.setEscapeProcessing(false);
             statement.execute(text.toString());
+            if (waitsForStandbys()) {
+                Errors.refuseCancelledCommit(statement.getWarnings());
+            }
             statement.getMoreResults();
             return result.read(statement);
         }

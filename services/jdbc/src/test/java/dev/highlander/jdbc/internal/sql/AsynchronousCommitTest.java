@@ -1,18 +1,25 @@
 package dev.highlander.jdbc.internal.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.protocol.Request;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
+import dev.highlander.lock.Namespace;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
+import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +38,15 @@ final class AsynchronousCommitTest {
               deferrable initially deferred for each row execute function note();
             create constraint trigger key after update on highlander_key
               deferrable initially deferred for each row execute function note();
+            """;
+
+    /** Raises a warning that says nothing about the commit. */
+    private static final String WARN = """
+            create function warn() returns trigger language plpgsql as $$ begin
+              raise warning 'audited';
+              return null;
+            end $$;
+            create trigger job after insert or update on highlander_job execute function warn();
             """;
 
     @Test
@@ -58,6 +74,39 @@ final class AsynchronousCommitTest {
                 }
             }
             assertThat(committed).containsExactly("highlander_node on", "highlander_key on");
+        }
+    }
+
+    /** A cancelled wait for a standby makes a commit asynchronous too, and the server says so only by a warning. */
+    @Test
+    @Tag("thorough")
+    void never_confirms_a_jobs_record_that_the_synchronous_standby_lacks() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18);
+                Connection connection = DriverManager.getConnection(server.url());
+                Statement plain = connection.createStatement();
+                Connection other = DriverManager.getConnection(server.url());
+                Statement administrator = other.createStatement()) {
+            plain.execute(Dialect.POSTGRES.create(SideTable.JOBS) + ";" + WARN);
+            plain.execute("set client_min_messages = error");
+            JobTable jobs = new JobTable(connection, new TablePlace(Dialect.POSTGRES, "", "-"), Namespace.DEFAULT);
+            server.setting("synchronous_standby_names", "away");
+            administrator.execute("checkpoint"); // Commits wait only once the checkpointer has read the setting.
+
+            for (String expected : List.of("", "begun")) { // the second write confirms the first
+                FutureTask<Boolean> write = new FutureTask<>(() -> jobs.replace("id", expected, "begun"));
+                new Thread(write).start();
+                await().atMost(Duration.ofMinutes(2)).until(() -> {
+                    try (ResultSet cancelled = administrator.executeQuery(
+                            "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'"
+                                    + " and backend_type = 'client backend'")) {
+                        return cancelled.next() || write.isDone();
+                    }
+                });
+                assertThatThrownBy(write::get, "expecting '%s'", expected).hasCauseInstanceOf(SQLWarning.class);
+            }
+
+            server.setting("synchronous_standby_names", "");
+            assertThat(jobs.replace("id", "begun", "begun")).isTrue();
         }
     }
 }
