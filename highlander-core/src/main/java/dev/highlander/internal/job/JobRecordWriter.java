@@ -128,7 +128,10 @@ final class JobRecordWriter {
         }
     }
 
-    /** Repeats the same text until its fate is known, because an attempt that failed may have been carried out. */
+    /**
+     * Repeats the same text until its fate is known, because an attempt that failed may have been carried out. Such a text is
+     * written once more, because it may be visible without being durable, as after a cancelled wait for a synchronous standby.
+     */
     private void store(
             JobAction.Write write,
             Function<JobRecords, Boolean> mayBegin,
@@ -138,7 +141,8 @@ final class JobRecordWriter {
         Stamp stamp = Stamp.above(SharedRecord.of(job.id(), before).stamp().version(), term.token(), storage.id());
         String text = new SharedRecord(job.id(), stamp, write.record().content() + job.mark()).text();
         Function<JobRecords, Writing> attempt = store -> {
-            String stored = store.replace(job.id(), before, text) ? text : textIn(store);
+            boolean isWritten = store.replace(job.id(), before, text) || store.replace(job.id(), text, text);
+            String stored = isWritten ? text : textIn(store);
             return stored.equals(text)
                     ? new Writing(Optional.empty(), mayBegin.apply(store))
                     : new Writing(Optional.of(stored), false);

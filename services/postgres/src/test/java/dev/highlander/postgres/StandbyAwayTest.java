@@ -4,17 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +88,37 @@ final class StandbyAwayTest {
             server.setting("synchronous_standby_names", "");
             await().atMost(Nodes.PATIENCE).until(() -> nodes.ask(WAITS).equals("0"));
             assertThat(write.get()).isTrue();
+        }
+    }
+
+    /** After a cancelled wait, the node finds its own text in the table, although a failover would lose it. */
+    @Test
+    void no_tick_begins_by_a_cancelled_wait() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18);
+                Nodes nodes = new Nodes(server);
+                Highlander node = Highlander.with(nodes.open(nodes.builder("a").jobRecords()))
+                        .withoutShutdownHook()) {
+            AtomicInteger runs = new AtomicInteger();
+            CountDownLatch mayEnd = new CountDownLatch(1);
+            node.schedule(JobSpec.of("report", Schedule.fixedDelay(Duration.ofMillis(100)), run -> {
+                runs.incrementAndGet();
+                mayEnd.await();
+            }));
+            await().atMost(Nodes.PATIENCE).until(() -> runs.get() == 1);
+            server.setting("synchronous_standby_names", "away");
+            nodes.execute("checkpoint");
+            mayEnd.countDown();
+
+            String cancel =
+                    WAITS.replace("*", "pg_cancel_backend(pid)") + " and application_name like 'highlander-jobs%'";
+            for (int i = 0; i < 4; i++) { // more than the writes that end one run and begin the next
+                await().atMost(Nodes.PATIENCE).until(() -> !nodes.ask(cancel).equals("0"));
+            }
+            int runsWithoutStandby = runs.get() - 1;
+            server.setting("synchronous_standby_names", "");
+
+            assertThat(runsWithoutStandby).isZero();
+            await().atMost(Nodes.PATIENCE).until(() -> runs.get() > 1);
         }
     }
 
