@@ -7,7 +7,7 @@ mkdir "$scratch/passed" "$scratch/failed"
 touch "$scratch/begun" "$scratch/times"
 exec </dev/null
 
-# ".ci/install $scratch" puts programs there.
+# ".ci/install $scratch" puts programs into these folders.
 PATH=$PATH:/usr/sbin:$scratch/mysql/bin:$scratch/kubernetes/bin:$scratch/valkey/bin
 
 # Without job control, a step in the background would ignore INT, and so would the commands that its tests interrupt.
@@ -21,7 +21,7 @@ clean_up() {
 }
 trap clean_up EXIT
 
-# The shell would not notice an error between the steps of a job in the background.
+# Records errors between the steps of a background job, because the main shell would not notice them.
 set -E
 trap 'echo "$BASH_COMMAND failed" >>"$scratch/failed/script"' ERR
 
@@ -56,7 +56,7 @@ has_failed() {
   [ -n "$(ls "$scratch/failed")" ]
 }
 
-# Applies a script of sed to the reports that tests have written in this run.
+# Applies a sed script to the reports that tests have written in this run.
 from_test_reports() {
   find . -name 'TEST-*.xml' -newer "$scratch/begun" -exec sed -n "$1" {} +
 }

@@ -1,15 +1,15 @@
 /**
  * Runs all jobs of a job file in one process. {@code Agent} follows the file, and {@code AgentJob} is one of its entries.
  *
- * <p>A job goes this way:
+ * <p>A job runs like this:
  *
  * <ol>
  *   <li>{@code AgentProcess} connects to the lock service, and gives the job file to the {@code Agent}.
  *   <li>{@code AgentJob} opens a singleton for the entry. Its child is the command of a daemon, or a job whose task is
  *       a {@code ScheduledCommand}.
  *   <li>The command starts under a guard, and {@code JobSurroundings} makes it run as its user.
- *   <li>{@code JobOutput} passes the output to {@code OutputLog}, and to {@code OutputKeeper}, which keeps the end of
- *       it.
+ *   <li>{@code JobOutput} passes the output to {@code OutputLog}, and to {@code OutputKeeper}, which keeps its last
+ *       part.
  *   <li>If a reload changes the entry, the old version stops before the new one claims the key.
  * </ol>
  *

@@ -4,7 +4,7 @@
  * <p>The usual guard is the shell script {@code guard.sh}. With {@code --listen} it is a small JVM, in which
  * {@code TreeKiller} does the same. Change both.
  *
- * <p>A guarded command goes this way:
+ * <p>A command is guarded like this:
  *
  * <ol>
  *   <li>{@code GuardedCommand} gets a {@code Guard}, and starts the command in an {@code Enclosure}, such as a control

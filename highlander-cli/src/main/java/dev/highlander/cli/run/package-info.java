@@ -4,7 +4,7 @@
  * <p>One {@code highlander run} goes like this:
  *
  * <ol>
- *   <li>{@code Run} opens a singleton whose child is the command. {@code ConnectionWatch} follows the lock service, as
+ *   <li>{@code Run} opens a singleton whose child is the command. {@code ConnectionWatch} watches the lock service, as
  *       it does for an agent. {@code FirstConnection} and {@code IfFree} may end the wait for the key.
  *   <li>When the term begins, {@code Launch} prepares the process, which starts under a guard.
  *   <li>Wrappers of the child add what the options ask for: {@code ReadyChild} waits for readiness, {@code TimedChild}

@@ -3,7 +3,7 @@
  * them.
  *
  * <p>The package {@code schedule} decides when a job runs, and {@code record} defines what is remembered about it. The
- * package {@code request} has the code of those who ask for a history or for a run; {@code RunNowHandler} answers them.
+ * package {@code request} sends requests for a history or for a run, and {@code RunNowHandler} answers them.
  *
  * <p>{@code NodeJobs} has one thread for the decisions of all jobs, which comments call the agenda of the jobs.
  * {@code JobStorage} reads and writes records on a second thread, which exists only while there is work. Each run has a
@@ -18,7 +18,7 @@
  *   <li>{@code JobRecordWriter} stores that record by compare-and-set. If the lock service stores no records, it tells
  *       the other nodes instead.
  *   <li>Only then does {@code RunThread} run the task, so that the next holder does not begin the same tick again.
- *   <li>The outcome goes back to the machine, which has it written too.
+ *   <li>The outcome goes back to the machine, which orders another write to record it.
  * </ol>
  *
  * <p>Only Highlander's own modules may use this package.

@@ -21,7 +21,7 @@
  *       only a report.
  * </ol>
  *
- * <p>Only {@code dev.highlander} may use this package. It can change in any version.
+ * <p>Only Highlander's own modules may use this package. It can change in any version.
  */
 @NullMarked
 package dev.highlander.internal.singleton;

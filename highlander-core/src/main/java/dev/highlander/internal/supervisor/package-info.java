@@ -5,7 +5,7 @@
  * {@code ChildThreads} and interrupts that thread to stop it. {@code ServiceChild} and {@code CommandChild} are the
  * children for a service and for a process.
  *
- * <p>Only {@code dev.highlander.supervisor} may use this package. It can change in any version.
+ * <p>Only Highlander's core may use this package. It can change in any version.
  */
 @NullMarked
 package dev.highlander.internal.supervisor;

@@ -9,10 +9,10 @@
  *   <li>It writes the record at once, so that no write of an earlier term can succeed afterwards.
  *   <li>When ticks are due, {@code Backlog} decides whether each one waits, is skipped or is missed. If several jobs
  *       share a key, {@code Turn} says whether this one may begin.
- *   <li>The machine has the beginning of the run written, and orders the start only after that write.
+ *   <li>The machine orders a write which says that the run has begun, and starts the run only after that write.
  * </ol>
  *
- * <p>{@code Cron} parses cron expressions and computes their ticks.
+ * <p>{@code Cron} parses cron expressions and computes their ticks. {@code JobTerm} computes the time of a retry.
  *
  * <p>Only Highlander's own modules may use this package.
  */

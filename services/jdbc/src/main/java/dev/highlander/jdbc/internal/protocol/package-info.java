@@ -8,8 +8,8 @@
  * <p>A key changes hands like this:
  *
  * <ol>
- *   <li>A node inserts one row for itself ({@code Request.Enter}). This begins a {@code Life}, which the names of
- *       columns call a run.
+ *   <li>A node inserts one row for itself ({@code Request.Enter}). This begins a {@code Life}, which is called
+ *       "run" in column names.
  *   <li>Each heartbeat ({@code Request.Beat}) increments a counter in that row, and extends all holds of the life.
  *   <li>The other nodes read the counters ({@code Request.Poll}). If {@code Beats} sees one stand still for too long,
  *       the node deletes that row ({@code Request.Fence}), which frees all its keys.

@@ -3,7 +3,7 @@
  * module may use this package.
  *
  * <p>It has no threads. {@code DatabaseUrlParser} tells the forms of a connection string apart, and gives a JDBC URL to
- * {@code JdbcUrlParser}. A string for libpq goes this way:
+ * {@code JdbcUrlParser}. A string for libpq is read like this:
  *
  * <ol>
  *   <li>{@code LibpqParser} splits it into parameters.

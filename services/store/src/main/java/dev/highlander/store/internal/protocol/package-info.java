@@ -8,8 +8,8 @@
  * <p>A key changes hands like this:
  *
  * <ol>
- *   <li>A node creates a record for itself, and replaces it with each heartbeat. This is its {@code Life}, which stored
- *       names call a run.
+ *   <li>A node creates a record for itself, and replaces it with each heartbeat. This is its {@code Life}, which is
+ *       called "run" in stored names.
  *   <li>If that record stands still for too long, another node marks the life as over. Unlike in tables, a missing
  *       record does not prove that its node has stopped.
  *   <li>A standby replaces the record of the key with one that names its own life and a higher token.

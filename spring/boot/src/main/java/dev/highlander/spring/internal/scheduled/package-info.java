@@ -2,7 +2,7 @@
  * Turns the {@code @Scheduled} methods of singletons into jobs, with the settings of their schedulers. Only
  * Highlander may use this package.
  *
- * <p>A method goes this way:
+ * <p>A method becomes a job like this:
  *
  * <ol>
  *   <li>{@code ScheduledProcessor} keeps Spring from scheduling it on every instance.

@@ -2,7 +2,7 @@
  * Finds the beans that are singletons, checks their code, and starts and stops them. Only Highlander may use this
  * package.
  *
- * <p>A bean goes this way:
+ * <p>A bean becomes a singleton like this:
  *
  * <ol>
  *   <li>When Spring creates it, {@code UnguardedCallCheck} refuses it if its work could also run without the key.
