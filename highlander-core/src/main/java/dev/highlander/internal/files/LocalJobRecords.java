@@ -15,7 +15,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +27,6 @@ import java.util.concurrent.TimeUnit;
  * <p>A writer locks one byte of a shared file, which the record's id selects. So a frozen writer blocks no other job.
  */
 public final class LocalJobRecords implements JobRecords {
-    /** Stands for the text of a damaged file, so that it does not count as absent and can still be replaced. */
-    private static final String DAMAGED = "unreadable";
-
     private static final long WRITER_POLL_MILLIS = 2;
     private static final long WRITER_WAIT_SECONDS = 5;
 
@@ -86,15 +82,11 @@ public final class LocalJobRecords implements JobRecords {
     }
 
     private Map<String, String> texts(Collection<String> ids) {
-        Map<String, String> texts = new HashMap<>();
-        for (String id : ids) {
-            texts.putAll(folder.read(List.of(id), (file, e) -> {
-                if (e instanceof FileSystemException) { // the file can't be opened, and may be intact
-                    throw unavailable(e);
-                }
-                texts.put(id, DAMAGED);
-            }));
-        }
+        Map<String, String> texts = folder.readOrMark(ids, (file, e) -> {
+            if (e instanceof FileSystemException) { // the file can't be opened, and may be intact
+                throw unavailable(e);
+            }
+        });
         Path directory = folder.path().resolveSibling(".");
         if (texts.isEmpty() && !Files.isDirectory(directory)) { // a disk that has gone away shows no files
             throw unavailable(new NoSuchFileException(directory.normalize().toString()));

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the notes of one {@link LocalLocks} in a folder. Reads and writes files on the thread of the locks. */
 public final class LocalNotes implements NoteBoard.Store {
-    /** Stands for the text of a file that can't be read. It may be a drain or a pause, so it must not count as absent. */
-    private static final String UNREADABLE = "unreadable";
-
     private static final Key WRITER = Key.of("highlander notes");
     private static final long WRITER_POLL_NANOS = 10_000_000L;
     private static final long WRITER_WAIT_SECONDS = 5;
@@ -133,18 +129,15 @@ public final class LocalNotes implements NoteBoard.Store {
     }
 
     private Map<String, String> texts(List<String> ids, Consumer<Problem> problems) {
-        Map<String, String> texts = new HashMap<>();
-        for (String id : ids) {
-            texts.putAll(folder.read(List.of(id), (file, e) -> {
-                texts.put(id, UNREADABLE);
-                problems.accept(new Problem(
-                        "NOTE_UNREADABLE",
-                        "The user " + user() + " can't read the drain or pause in " + file
-                                + ", so it counts as standing: " + e + ".",
-                        "Let this user read the file. If it is damaged, delete it and repeat the request."));
-            }));
-        }
-        return Map.copyOf(texts);
+        return Map.copyOf(folder.readOrMark(ids, (file, e) -> problems.accept(unreadable(file, e))));
+    }
+
+    private static Problem unreadable(Path file, IOException e) {
+        return new Problem(
+                "NOTE_UNREADABLE",
+                "The user " + user() + " can't read the drain or pause in " + file + ", so it counts as standing: " + e
+                        + ".",
+                "Let this user read the file. If it is damaged, delete it and repeat the request.");
     }
 
     @Override

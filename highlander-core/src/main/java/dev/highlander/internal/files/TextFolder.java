@@ -34,6 +34,7 @@ import java.util.function.BiConsumer;
  */
 public final class TextFolder {
     private static final String SUFFIX = ".txt";
+    private static final String UNREADABLE = "unreadable";
 
     private final Path folder;
     private final UUID run;
@@ -143,6 +144,18 @@ public final class TextFolder {
         }
         names.sort(null);
         return names;
+    }
+
+    /**
+     * Like {@link #read}, but gives a file that can't be read the text {@value #UNREADABLE}. It may be a drain, a pause or the
+     * record of a job, so it must not count as absent, and a writer that expects this text can still replace it.
+     */
+    Map<String, String> readOrMark(Collection<String> names, BiConsumer<Path, IOException> unreadable) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        for (String name : names) {
+            texts.putAll(read(List.of(name), unreadable.andThen((file, e) -> texts.put(name, UNREADABLE))));
+        }
+        return texts;
     }
 
     /** Reads the named texts, in the order given. {@code unreadable} gets each file that can't be read. */

@@ -45,6 +45,8 @@ class TextFolderTest {
 
         assertThat(notes.read(notes.names(), (file, e) -> named.add(file))).isEqualTo(Map.of("a", "kept"));
         assertThat(named).containsExactly(unreadable);
+        assertThat(notes.readOrMark(List.of("a", "b", "absent"), (file, e) -> {}))
+                .isEqualTo(Map.of("a", "kept", "b", "unreadable"));
     }
 
     @Test
