@@ -6,16 +6,13 @@ import dev.highlander.TermStart;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.cli.run.SignalForwarder;
+import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.Child;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,18 +66,9 @@ public final class GuardedCommand implements TermStart {
         this.task = task;
         this.onLoss = onLoss;
         this.guards = guards;
-        this.scope = hash(task.scope);
+        this.scope = Sha256.of(task.scope).substring(0, 16);
         this.margin = Duration.ofNanos(task.lease.margin());
         this.news = news;
-    }
-
-    private static String hash(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has it", e);
-        }
     }
 
     /** Runs {@code stop} when the guard has failed. The singleton then steps down, but that lets a scheduled run go on. */

@@ -1,20 +1,18 @@
 package dev.highlander.cli.jobfile;
 
 import dev.highlander.cli.run.ChildOptions;
+import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Joins the keys of one job with the defaults, and checks that they fit together. */
 final class JobEntry {
@@ -167,12 +165,7 @@ final class JobEntry {
 
     /** Returns 16 hexadecimal digits that stand for {@code texts}. */
     static String hash(List<String> texts) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            texts.forEach(text -> digest.update((text + '\0').getBytes(StandardCharsets.UTF_8)));
-            return HexFormat.of().formatHex(digest.digest(), 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("This Java runtime has no SHA-256, which every one must have.", e);
-        }
+        String joined = texts.stream().map(text -> text + '\0').collect(Collectors.joining());
+        return Sha256.of(joined).substring(0, 16);
     }
 }
