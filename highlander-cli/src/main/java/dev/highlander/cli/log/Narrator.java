@@ -33,12 +33,10 @@ public final class Narrator implements AutoCloseable {
     private @Nullable Future<?> ticks;
     private boolean lineOpen;
 
-    /** Every JSON line carries the fields of {@code always}. */
-    public Narrator(PrintStream err, boolean terminal, LogFormat format, Map<String, ?> always) {
-        this(err, terminal, format, always, false);
-    }
-
-    /** A {@code quiet} narrator leaves out {@linkplain #mention routine messages} and countdowns. */
+    /**
+     * Every JSON line carries the fields of {@code always}. A {@code quiet} narrator leaves out {@linkplain #mention routine
+     * messages} and countdowns.
+     */
     public Narrator(PrintStream err, boolean terminal, LogFormat format, Map<String, ?> always, boolean quiet) {
         this(err, terminal, format, always, quiet, newThread());
     }

@@ -28,7 +28,7 @@ public final class Hurry {
     /** Sends the text every second, until the result is closed. */
     static Subscription repeat(Messages nodes, String node) {
         ScheduledExecutorService timer =
-                Executors.newSingleThreadScheduledExecutor(work -> Daemons.thread("highlander-hurry", work));
+                Executors.newSingleThreadScheduledExecutor(Daemons.factory("highlander-hurry"));
         var unused = timer.scheduleWithFixedDelay(
                 () -> nodes.send(MessageCodec.message(FIRST, node)), 0, 1, TimeUnit.SECONDS);
         return timer::shutdown;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OutputKeeperTest {
-    private final Narrator narrator = new Narrator(System.err, false, LogFormat.TEXT, Map.of());
+    private final Narrator narrator = new Narrator(System.err, false, LogFormat.TEXT, Map.of(), false);
 
     @TempDir
     Path directory;

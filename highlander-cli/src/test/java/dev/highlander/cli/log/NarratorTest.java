@@ -22,7 +22,8 @@ class NarratorTest {
     }
 
     private Narrator narrator(boolean terminal) {
-        return new Narrator(new PrintStream(err, true, StandardCharsets.UTF_8), terminal, LogFormat.TEXT, Map.of());
+        return new Narrator(
+                new PrintStream(err, true, StandardCharsets.UTF_8), terminal, LogFormat.TEXT, Map.of(), false);
     }
 
     @Test
@@ -88,7 +89,7 @@ class NarratorTest {
             }
         });
 
-        Narrator narrator = new Narrator(blocked, true, LogFormat.TEXT, Map.of());
+        Narrator narrator = new Narrator(blocked, true, LogFormat.TEXT, Map.of(), false);
         narrator.say("x");
         narrator.close();
         narrator.say("after the end");

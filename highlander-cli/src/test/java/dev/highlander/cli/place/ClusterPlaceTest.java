@@ -26,7 +26,7 @@ class ClusterPlaceTest {
         StubLocks locks = new StubLocks();
         locks.condition = Condition.connecting();
         LockService cluster = LockServices.of(Context.PLAIN).find(LockSettings.of("cluster://orders"));
-        try (Narrator narrator = new Narrator(new PrintStream(err, true), false, LogFormat.TEXT, Map.of())) {
+        try (Narrator narrator = new Narrator(new PrintStream(err, true), false, LogFormat.TEXT, Map.of(), false)) {
             new Place("cluster", Namespace.DEFAULT, cluster, new Drivers(Drivers.USUAL_FOLDER, null))
                     .tellWait(locks, narrator);
 

@@ -30,7 +30,7 @@ class ChangeHookTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final Narrator narrator =
-            new Narrator(new PrintStream(OutputStream.nullOutputStream()), false, LogFormat.TEXT, Map.of());
+            new Narrator(new PrintStream(OutputStream.nullOutputStream()), false, LogFormat.TEXT, Map.of(), false);
 
     @TempDir
     private Path directory;

@@ -35,7 +35,7 @@ class FirstWaitTest {
     @Test
     void is_no_reason_to_keep_systemd_waiting() {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        try (Narrator narrator = new Narrator(new PrintStream(said, true), false, LogFormat.TEXT, Map.of())) {
+        try (Narrator narrator = new Narrator(new PrintStream(said, true), false, LogFormat.TEXT, Map.of(), false)) {
             ServiceManager systemd =
                     new ServiceManager(Map.of("NOTIFY_SOCKET", "/run/systemd/notify", "PATH", "/none"), narrator);
 

@@ -53,7 +53,7 @@ class LateListenersTest {
             throws Exception {
         Path changes = directory.resolve("changes");
         ByteArrayOutputStream log = new ByteArrayOutputStream();
-        Narrator narrator = new Narrator(new PrintStream(log, true), false, LogFormat.TEXT, Map.of());
+        Narrator narrator = new Narrator(new PrintStream(log, true), false, LogFormat.TEXT, Map.of(), false);
         Launch launch = new Launch("job", List.of("job"), new Inherited(Set.of()), "");
         ChangeHook hook = new ChangeHook("echo $HIGHLANDER_CHANGE >>" + changes, launch, narrator);
         StubCommand command = new StubCommand();

@@ -34,7 +34,7 @@ class RunNarratorTest {
     private static final Key KEY = Key.of("job");
 
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final Narrator narrator = new Narrator(new PrintStream(err, true), false, LogFormat.TEXT, Map.of());
+    private final Narrator narrator = new Narrator(new PrintStream(err, true), false, LogFormat.TEXT, Map.of(), false);
     private final StubLocks locks = new StubLocks();
     private final RunNarrator account = new RunNarrator(narrator, locks, KEY, "relay", false);
     private final ConditionNarrator conditions = new ConditionNarrator(narrator);
