@@ -52,6 +52,10 @@ build_old_releases() (
     "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Dhighlander.repository="$own_repository" src/test/java/dev/highlander/upgrade/Version.java
 )
 
+has_passed() {
+  grep -q "^ok .*  $1\$" "$scratch/times"
+}
+
 has_failed() {
   [ -n "$(ls "$scratch/failed")" ]
 }

@@ -45,7 +45,7 @@ final class SystemIdentifier {
 
     private static int checksum(ByteBuffer control, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(control.array(), 0, length);
+        crc.update(control.slice(0, length));
         return (int) crc.getValue();
     }
 }

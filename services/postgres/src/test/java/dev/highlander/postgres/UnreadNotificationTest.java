@@ -8,14 +8,14 @@ import dev.highlander.lock.Key;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Postgres up to 14.20 and 17.7 forgets old transactions whose notifications nobody has read. Then nobody can begin to listen
  * until somebody has cleared the queue.
  */
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("thorough")
 final class UnreadNotificationTest {
     /** The server forgets them a million at a time. */
     private static final String MANY_TRANSACTIONS =
