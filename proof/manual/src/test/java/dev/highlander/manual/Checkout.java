@@ -14,7 +14,7 @@ final class Checkout {
 
     private Checkout() {}
 
-    /** Leaves out the hidden folders of git and editors, and {@code target}, where other modules change files meanwhile. */
+    /** Leaves out the hidden folders of git and editors, and the folders that Maven and npm fill. */
     static List<Path> files(String suffix) throws IOException {
         List<Path> found = new ArrayList<>();
         collect(ROOT, suffix, found);
@@ -25,7 +25,7 @@ final class Checkout {
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.sorted().toList()) {
                 String name = entry.getFileName().toString();
-                if ((name.startsWith(".") && !name.equals(".mvn")) || name.equals("target")) {
+                if ((name.startsWith(".") && !name.equals(".mvn")) || name.matches("target|node_modules")) {
                     continue;
                 }
                 if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
