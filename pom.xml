@@ -391,6 +391,33 @@
               <execution><id>default-testResources</id><phase>none</phase></execution>
             </executions>
           </plugin>
+          <!-- A check that only skips itself is still loaded, which takes seconds in each of CI's steps. -->
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution><id>enforce</id><phase>none</phase></execution>
+              <execution><id>duplicate-classes</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-artifact-plugin</artifactId>
+            <executions>
+              <execution><id>reproducible</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution><id>analyze</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution><id>format</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
