@@ -1,5 +1,6 @@
 package dev.highlander;
 
+import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.LockSettings;
@@ -40,7 +41,7 @@ public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills
     public static Status of(LockSettings settings) throws InterruptedException {
         Objects.requireNonNull(settings, "settings");
         LockService service = LockServices.of(Context.PLAIN).find(settings);
-        try (Access access = service.visit()) {
+        try (Access access = DatabaseAccess.once(service)) {
             return StatusReader.read(access, false).status();
         }
     }

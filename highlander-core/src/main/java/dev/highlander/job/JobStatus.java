@@ -1,5 +1,6 @@
 package dev.highlander.job;
 
+import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.lock.Key;
@@ -59,7 +60,7 @@ public record JobStatus(
      */
     public static List<JobStatus> allOf(LockSettings settings) throws InterruptedException {
         LockService service = LockServices.of(Context.PLAIN).find(Objects.requireNonNull(settings, "settings"));
-        try (Access access = service.visit()) {
+        try (Access access = DatabaseAccess.once(service)) {
             return History.read(access, List.of(), Optional.empty()).jobsWithGapsLogged();
         }
     }

@@ -6,6 +6,7 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.report.StatusSource.Look;
+import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.RunNow;
@@ -206,7 +207,8 @@ public final class Place {
     }
 
     private <T> T ask(Question<T> question) {
-        try (Access access = visit()) {
+        drivers.loadJdbcDriver();
+        try (Access access = translated(() -> DatabaseAccess.once(service))) {
             return translated(() -> question.ask(access));
         }
     }

@@ -9,6 +9,7 @@ import dev.highlander.Status;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.Shutdown;
+import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.lock.Lease;
@@ -160,6 +161,18 @@ class PageConnectionsTest {
 
         assertThat(Status.of(kind.equals("tables") ? "tables:" + url : url).gaps())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgres", "tables"})
+    void a_single_question_keeps_no_session_that_would_count_against_a_limit(String kind) throws Exception {
+        node(kind).close();
+        try (Access access = DatabaseAccess.once(LockServices.of(Context.PLAIN).find(settings(kind)))) {
+            assertThat(access.keys().read()).isEmpty();
+            assertThat(History.readStored(access).stored()).isTrue();
+
+            await().atMost(PATIENCE).until(this::sessionStates, List::isEmpty);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.KeyDirectory;
@@ -8,7 +9,6 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.job.PostgresJobRecords;
 import dev.highlander.postgres.internal.session.LedgerNotes;
-import dev.highlander.spi.Access;
 import dev.highlander.spi.LockService;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The access of a visitor. It keeps one connection for keys, notes and messages, and another for the records of jobs. */
-final class PostgresAccess implements Access {
+final class PostgresAccess implements DatabaseAccess {
     private final Visits server;
     private final Namespace namespace;
     private final KeyDirectory keys;
@@ -65,7 +65,7 @@ final class PostgresAccess implements Access {
     }
 
     @Override
-    public void close() {
+    public void stopKeeping() {
         keeping.forEach(Subscription::close);
     }
 }

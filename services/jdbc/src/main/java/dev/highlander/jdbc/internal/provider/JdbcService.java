@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.internal.provider;
 
 import dev.highlander.internal.access.ConnectingDirectory;
+import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
@@ -131,7 +132,7 @@ final class JdbcService implements LockService {
     }
 
     /** Has up to three connections: one for keys and notes, one for the records of jobs, and one for messages. */
-    private final class Visitor implements Access {
+    private final class Visitor implements DatabaseAccess {
         private final ConnectingDirectory keys = directory.of(namespace);
 
         /** These need no check, because they replace a dead connection by themselves. */
@@ -184,7 +185,7 @@ final class JdbcService implements LockService {
         }
 
         @Override
-        public void close() {
+        public void stopKeeping() {
             keeping.forEach(Subscription::close);
         }
     }
