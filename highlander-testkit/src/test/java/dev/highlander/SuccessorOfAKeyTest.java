@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a standby says and does while the next holder of a key is chosen. */
+/** The reports and actions of a standby while the next holder of a key is chosen. */
 class SuccessorOfAKeyTest {
     private final ManualTime time = ManualTime.create();
     private final FakeLocks fake = FakeLocks.withoutLease(time);

@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Which waits make a tick late: those for a slow store, for another run, or across a change of the clock. */
+/** The waits that make a tick late: those for a slow store, for another run, or across a change of the clock. */
 class LatenessTest {
     @Test
     void the_time_of_the_write_adds_to_the_lateness_of_the_tick() {

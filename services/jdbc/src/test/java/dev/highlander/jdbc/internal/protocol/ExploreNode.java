@@ -37,7 +37,7 @@ final class ExploreNode {
      * @param kind its kind
      * @param clock the wall clock in milliseconds. It only exceeds all tokens that ever ran
      * @param reply the reply that comes, or null
-     * @param run the number of a run id, or of a process, that nothing mentions
+     * @param life the number of a life, or of a process, that nothing mentions
      */
     record Input(Kind kind, int clock, Reply reply, int life) {}
 

@@ -24,7 +24,7 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.TaskExecutionOutcome;
 
-/** What happens to a run, its error and the next tick when the application stops or loses its key. */
+/** The fate of a run, its error and the next tick when the application stops or loses its key. */
 class EndOfRunsTest extends ScheduledFixture {
     private ApplicationContextRunner withHandler() {
         return withoutScheduler(Failing.class).withBean(ThreadPoolTaskScheduler.class, () -> {
