@@ -140,7 +140,7 @@ class PageConnectionsTest {
         try (Locks locks = PostgresLocks.builder()
                         .connections(() -> server.connect(database))
                         .connect();
-                Access access = NodeAccess.of(locks)) {
+                Access access = NodeAccess.lasting(locks)) {
             access.keys().roster();
 
             await().atMost(PATIENCE).until(() -> sessionStates().size() == 1);

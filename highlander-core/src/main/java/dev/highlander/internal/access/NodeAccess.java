@@ -24,17 +24,23 @@ public final class NodeAccess implements Access {
     private final KeyDirectory keys;
     private final Subscription keeping;
 
-    private NodeAccess(Locks locks) {
+    private NodeAccess(Locks locks, boolean keeps) {
         this.locks = locks;
         this.keys =
                 locks.keyDirectory().orElse(() -> Visitors.keyDirectory(locks).read());
-        this.keeping = keys instanceof ConnectingDirectory directory ? directory.keepConnection() : () -> {};
+        this.keeping = keeps && keys instanceof ConnectingDirectory directory ? directory.keepConnection() : () -> {};
     }
 
     /** Waits for the node's first attempt to connect, because the first node creates the tables, and a peer has to open its port. */
     public static Access of(Locks locks) throws InterruptedException {
         Visitors.firstCondition(locks);
-        return new NodeAccess(locks);
+        return new NodeAccess(locks, false);
+    }
+
+    /** Like {@link #of}, for many readings. It keeps the directory's connection, which counts against the limit of a role. */
+    public static Access lasting(Locks locks) throws InterruptedException {
+        Visitors.firstCondition(locks);
+        return new NodeAccess(locks, true);
     }
 
     @Override

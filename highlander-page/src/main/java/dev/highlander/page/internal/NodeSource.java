@@ -29,7 +29,7 @@ import java.util.Optional;
 public record NodeSource(Highlander highlander) implements Source {
     @Override
     public Access open() throws InterruptedException {
-        return NodeAccess.of(highlander.locks());
+        return NodeAccess.lasting(highlander.locks());
     }
 
     @Override
