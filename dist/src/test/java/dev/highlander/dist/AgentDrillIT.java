@@ -29,7 +29,7 @@ class AgentDrillIT {
     @Test
     void no_job_runs_twice_or_is_lost_in_silence() throws Exception {
         try (Packaged packaged = Packaged.warm()) {
-            assumeTrue(packaged.works("perl -MTime::HiRes -e 1"), "the commands of the drill need Perl");
+            assumeTrue(packaged.works("perl -MTime::HiRes -e 1"), "There is no Perl for the commands");
             // As root, the agent refuses a job file in a checkout that belongs to another user.
             Path logs = Files.createTempDirectory("agent-drill-");
             System.out.println("Agents: seed " + seed + ", logs in " + logs);

@@ -111,7 +111,7 @@ class CommandDrillIT {
                 (service != Service.CLUSTER && service != Service.QUORUM) || Namespaces.arePermitted(),
                 "network namespaces are needed: Linux, iproute2 and root");
         try (Packaged packaged = Packaged.warm()) {
-            assumeTrue(packaged.works("perl -MTime::HiRes -e 1"), "the commands of the drill need Perl");
+            assumeTrue(packaged.works("perl -MTime::HiRes -e 1"), "There is no Perl for the commands");
             Path logs = Files.createTempDirectory(Files.createDirectories(Path.of("target", "drills")), "commands-")
                     .toAbsolutePath();
             List<String> options = new ArrayList<>(List.of("--guard-by"));

@@ -45,7 +45,7 @@ class WorldIT {
     @ValueSource(booleans = {false, true})
     void a_command_finds_the_same_world(boolean terminal) throws Exception {
         try (Packaged packaged = Packaged.warm()) {
-            assumeTrue(!terminal || packaged.works("script -qec true /dev/null"), "script of util-linux is needed");
+            assumeTrue(!terminal || packaged.works("script -qec true /dev/null"), "There is no script of util-linux");
             int niceness =
                     Integer.parseInt(packaged.run(List.of("nice"), "").out().strip());
             List<String> words = new ArrayList<>(List.of("sh", "-c", SETUP, "sh"));
