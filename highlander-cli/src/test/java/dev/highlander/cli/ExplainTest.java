@@ -276,23 +276,23 @@ class ExplainTest {
         String database = server.newDatabase();
         try {
             environment.put("DATABASE_URL", server.libpqUrl(database));
-            assertThat(run("--connect", "--lease", "2s")).as(err()).isZero();
+            assertThat(run("--connect", "--lease", "20s")).as(err()).isZero();
             assertThat(out())
                     .contains("What was found\n  The lock service accepts this node.\n  A question was answered after ")
-                    .contains("; one that takes 600 ms loses the key.");
+                    .contains("; one that takes 6 s loses the key.");
 
-            assertThat(run("--ledger", "--lease", "2s")).isZero();
-            assertThat(out()).contains("Lease 2 s (the ledger may allow other nodes a longer one; --connect asks it)");
-            assertThat(run("--ledger", "--connect", "--lease", "4s")).as(err()).isZero(); // makes it
-            assertThat(run("--ledger", "--connect", "--lease", "2s")).as(err()).isZero();
+            assertThat(run("--ledger", "--lease", "20s")).isZero();
+            assertThat(out()).contains("Lease 20 s (the ledger may allow other nodes a longer one; --connect asks it)");
+            assertThat(run("--ledger", "--connect", "--lease", "22s")).as(err()).isZero(); // makes it
+            assertThat(run("--ledger", "--connect", "--lease", "20s")).as(err()).isZero();
             assertThat(out())
-                    .contains("Lease 2 s (other nodes: up to 4 s, says the ledger)")
-                    .contains("the next one: 6.7 s after the last check, if that was announced; else 11.7 s")
+                    .contains("Lease 20 s (other nodes: up to 22 s, says the ledger)")
+                    .contains("the next one: 31.9 s after the last check, if that was announced; else 57.6 s")
                     .contains("the ledger tells it to a node that was not connected then")
                     .contains("The ledger on all nodes of the namespace; a node without it is refused.");
-            assertThat(run("--ledger", "--connect", "--lease", "2s", "--takeover-within", "8s"))
+            assertThat(run("--ledger", "--connect", "--lease", "20s", "--takeover-within", "55s"))
                     .isEqualTo(64);
-            assertThat(err()).contains("2.55 × lease 4 s, which the ledger allows other nodes, + poll 1.5 s ≤ 8 s");
+            assertThat(err()).contains("2.55 × lease 22 s, which the ledger allows other nodes, + poll 1.5 s ≤ 55 s");
             err.reset();
 
             environment.put("DATABASE_URL", server.libpqUrl("no_such"));

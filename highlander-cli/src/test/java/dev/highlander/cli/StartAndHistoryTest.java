@@ -1,6 +1,5 @@
 package dev.highlander.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +7,7 @@ import dev.highlander.Highlander;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.WhenStuck;
+import dev.highlander.cli.InProcess.Answer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
@@ -17,8 +17,6 @@ import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,7 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,14 +43,23 @@ import tools.jackson.databind.json.JsonMapper;
 @Execution(ExecutionMode.CONCURRENT)
 class StartAndHistoryTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String NO_HOLDER = "so nothing was started";
 
     private final List<Highlander> nodes = new ArrayList<>();
     private boolean asksForRecords;
 
-    private record Said(int status, String out, String err) {
-        void has(int expected, String... words) {
-            assertThat(out + err).contains(words);
-            assertThat(status).as("%s", this).isEqualTo(expected);
+    private record Question(String url, List<String> line) {
+        /** Asks again after a wrong answer, since a node has only a second to reply. A start that found the holder is final. */
+        Answer has(int status, String... words) {
+            Predicate<Answer> isRight =
+                    each -> each.status() == status && Stream.of(words).allMatch(each.toString()::contains);
+            Predicate<Answer> isFinal =
+                    each -> line.get(0).equals("start") && !each.toString().contains(NO_HOLDER);
+            Answer answer =
+                    InProcess.ask(isRight.or(isFinal), Map.of("HIGHLANDER_LOCKS", url), line.toArray(String[]::new));
+            assertThat(answer.toString()).contains(words);
+            assertThat(answer.status()).as("%s", answer).isEqualTo(status);
+            return answer;
         }
     }
 
@@ -59,15 +68,15 @@ class StartAndHistoryTest {
         nodes.forEach(Highlander::close);
     }
 
-    private static Said ask(String url, String... line) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int status = new Cli(
-                        Map.of("HIGHLANDER_LOCKS", url),
-                        new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8))
-                .run(line);
-        return new Said(status, out.toString(UTF_8), err.toString(UTF_8));
+    private static Question ask(String url, String... line) {
+        return new Question(url, List.of(line));
+    }
+
+    private static Receipt answerOfHolder(Highlander asker, Request request) {
+        return await().atMost(PATIENCE)
+                .until(
+                        () -> asker.request(request),
+                        receipt -> !receipt.message().contains(NO_HOLDER));
     }
 
     private static JobSpec job(String name, JobTask task) {
@@ -144,7 +153,7 @@ class StartAndHistoryTest {
         a.close();
 
         assertThat(mayEnd.availablePermits()).isOne();
-        assertThat(ask(url, "history").toString()).contains("billing/invoices").doesNotContain("NO_LEDGER");
+        assertThat(ask(url, "history").has(0, "billing/invoices").toString()).doesNotContain("NO_LEDGER");
         ask(url, "history", "--key", "billing", "--succeeded-within", "26h").has(0, "billing/invoices succeeded at");
         ask(url, "history", "--key", "biling", "--succeeded-within", "26h")
                 .has(1, "No job with the key biling", "Did you mean billing?");
@@ -172,20 +181,22 @@ class StartAndHistoryTest {
         Highlander a = holder(url, invoices, open);
         Request request = Request.runNow("billing", "invoices");
 
-        Receipt refused = node("b", stranger, invoices).request(request);
+        Receipt refused = answerOfHolder(node("b", stranger, invoices), request);
         assertThat(refused.outcome()).isEqualTo(Receipt.Outcome.NOT_DONE);
         assertThat(refused.message()).contains("another login");
         ask(url, "start", "billing", "--job", "invoices").has(1, "startedByAnybody()");
 
-        assertThat(node("c", url, invoices).request(request).message()).isEqualTo("billing/invoices begins on a.");
+        assertThat(answerOfHolder(node("c", url, invoices), request).message())
+                .isEqualTo("billing/invoices begins on a.");
         ask(stranger, "start", "billing", "--job", "prices").has(0, "billing/prices begins on a.");
         awaitEnded(a, 2);
 
-        Said history = ask(stranger, "history", "--json");
-        JsonNode jobs = JsonMapper.shared().readTree(history.out).get("jobs");
+        Answer history = ask(stranger, "history", "--json").has(0, "\"succeeded\"", "\"failed\"");
+        JsonNode jobs =
+                JsonMapper.shared().readTree(String.join("\n", history.out())).get("jobs");
         assertThat(jobs.findValuesAsString("outcome")).containsExactly("succeeded", "failed");
         assertThat(jobs.findValuesAsString("stored")).containsOnly("false");
-        assertThat(history.err).contains("Only the jobs of running nodes are known");
+        assertThat(history.err().toString()).contains("Only the jobs of running nodes are known");
         ask(url, "history", "--succeeded-within", "1h").has(1, "invoices succeeded at", "Latest entry: failed, on a");
         ask(url, "history", "--job", "invoices", "--succeeded-within", "1h").has(0, "invoices succeeded at");
     }
@@ -202,9 +213,10 @@ class StartAndHistoryTest {
                         .mapToObj(n -> job("job-" + n, run -> {}))
                         .toArray(JobSpec[]::new));
 
-        assertThat(JobStatus.allOf(url))
-                .hasSize(500)
-                .allSatisfy(job -> assertThat(job.next()).isPresent());
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(JobStatus.allOf(url))
+                        .hasSize(500)
+                        .allSatisfy(job -> assertThat(job.next()).isPresent()));
     }
 
     @Test

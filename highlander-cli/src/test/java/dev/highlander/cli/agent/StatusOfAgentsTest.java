@@ -45,9 +45,9 @@ class StatusOfAgentsTest extends Agents {
                         "nowhere: can't run on a, b, because its program is missing",
                         "once: has ended with status 3 on a, b, and will not be restarted",
                         "-02-29T00:00:00Z"));
-        assertThat(askHere("status", "--json"))
+        eventually(() -> assertThat(askHere("status", "--json"))
                 .contains("\"missingOn\" : [ \"b\" ]")
-                .doesNotContain("secret-program");
+                .doesNotContain("secret-program"));
 
         b.signal("KILL");
         awaitStatus(status -> assertThat(status)

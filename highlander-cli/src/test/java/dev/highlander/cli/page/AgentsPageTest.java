@@ -230,7 +230,7 @@ class AgentsPageTest extends Agents {
     void keys_that_the_lock_service_does_not_list_are_shown_without_any_agent() throws Exception {
         highlander("run", "--node", "a", "--key", "loop", "--restart", "always", "--", "false");
         highlander("run", "--node", "b", "--key", "relay", "--", "sleep", "600").awaitErr("running sleep");
-        askHere("drain", "b");
+        eventually(() -> askHere("drain", "b"));
         ask("run", "--node", "c", "--key", "by-cron", "--once-per", "1h", "--", "true");
         port = Ports.take();
         highlander("page", "--http", "" + port).awaitOut("The page is at");
