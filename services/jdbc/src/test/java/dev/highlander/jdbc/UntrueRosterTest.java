@@ -56,6 +56,7 @@ final class UntrueRosterTest {
         leaveTheRowsOfAKilledHolder();
         try (JdbcLocks idle = JdbcLocks.connect(url)) {
             await().atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions() // while the node connects again after a pause
                     .until(
                             () -> idle.holder(Key.of("paused"))
                                     .toCompletableFuture()

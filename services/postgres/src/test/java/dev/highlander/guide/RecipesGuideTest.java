@@ -84,13 +84,23 @@ class RecipesGuideTest {
             Highlander highlander, FakeLocks locks, ManualTime time) throws Exception {
         Term older = nextTerm(highlander, locks, time);
         Term newer = nextTerm(highlander, locks, time);
-        database.setOptions("-c idle_in_transaction_session_timeout=100ms");
+        Connection step = database.getConnection(); // the first relay closes it
+        PGSimpleDataSource ofStep = new PGSimpleDataSource() {
+            @Override
+            public Connection getConnection() {
+                return step;
+            }
+        };
         execute("insert into outbox (message) values ('hello')");
         CountDownLatch frozen = new CountDownLatch(1);
         CountDownLatch resumed = new CountDownLatch(1);
 
         FutureTask<Void> first = run(
-                new OutboxRelay(database, (id, message) -> {
+                new OutboxRelay(ofStep, (id, message) -> {
+                    // Set only now, since on a busy machine so short a limit also ends steps that are not frozen.
+                    try (Statement statement = step.createStatement()) {
+                        statement.execute("set idle_in_transaction_session_timeout = '100ms'");
+                    }
                     frozen.countDown();
                     resumed.await();
                 }),

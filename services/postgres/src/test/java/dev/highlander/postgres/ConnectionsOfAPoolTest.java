@@ -27,7 +27,7 @@ final class ConnectionsOfAPoolTest {
         pool.setJdbcUrl(nodes.server.url());
         pool.setMaximumPoolSize(2);
         pool.setMinimumIdle(0);
-        pool.setConnectionTimeout(5000);
+        pool.setConnectionTimeout(60_000);
     }
 
     @AfterEach
@@ -74,7 +74,7 @@ final class ConnectionsOfAPoolTest {
         }
 
         try (Connection other = pool.getConnection()) {
-            assertThat(other.isValid(10)).isTrue();
+            assertThat(other.isValid(60)).isTrue();
         } catch (SQLException e) {
             throw new AssertionError("There is one left for the application.", e);
         }

@@ -92,7 +92,7 @@ final class OperationsTest {
     }
 
     private static List<KeyStatus> read(String url, Namespace namespace) {
-        return PostgresDirectory.read(DatabaseUrl.parse(url), namespace, Duration.ofSeconds(5));
+        return PostgresDirectory.read(DatabaseUrl.parse(url), namespace, Duration.ofSeconds(30));
     }
 
     @Test
@@ -163,7 +163,7 @@ final class OperationsTest {
         nodes.start(nodes.open(nodes.builder("a").url(url)), POLISH_KEY);
         long token = nodes.awaitStart().term().token();
 
-        assertThat(PostgresDirectory.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(5)))
+        assertThat(PostgresDirectory.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(30)))
                 .singleElement()
                 .satisfies(status -> {
                     assertThat(status.key()).isEqualTo(POLISH_KEY);

@@ -197,7 +197,7 @@ final class PostgresLocksTest {
         PostgresLocks a = nodes.open("d5-a");
         nodes.start(a, KEY, () -> {
             // As long as the lease allows, which is less than the other node settles for.
-            await().pollDelay(Duration.ofMillis(200)).until(() -> true);
+            await().atMost(Nodes.PATIENCE).pollDelay(Duration.ofMillis(200)).until(() -> true);
             secondWasUp.set(!nodes.nobodyElseStarted());
         });
         Running first = nodes.awaitStart();
@@ -286,11 +286,11 @@ final class PostgresLocksTest {
     void a_node_with_another_lease_is_refused_until_the_others_are_gone() throws Exception {
         PostgresLocks first = nodes.open("d13-first");
         Nodes.awaitReady(first);
-        PostgresLocks odd = nodes.open(nodes.builder("d13-odd").lease(Lease.of(Duration.ofMillis(700))));
+        PostgresLocks odd = nodes.open(nodes.builder("d13-odd").lease(Lease.of(Duration.ofSeconds(3))));
 
         Condition.Problem problem = Nodes.awaitRefusal(odd);
         assertThat(problem.code()).isEqualTo("LEASE_DIFFERS");
-        assertThat(problem.what()).contains("8 s").contains("700 ms");
+        assertThat(problem.what()).contains("8 s").contains("3 s");
 
         first.close();
         Nodes.awaitReady(odd);

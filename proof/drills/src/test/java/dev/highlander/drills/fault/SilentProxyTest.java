@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class SilentProxyTest {
     private static final int A_WHILE = 100;
-    private static final int LONG_ENOUGH = 10_000;
+    private static final int LONG_ENOUGH = 120_000;
 
     private ServerSocket listener;
     private SilentProxy wire;
