@@ -3,15 +3,22 @@ package dev.highlander.cluster;
 import dev.highlander.cluster.StatusFormat.Question;
 import dev.highlander.cluster.StatusFormat.Visit;
 import java.io.DataInput;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
+import org.jgroups.blocks.cs.Connection;
+import org.jgroups.blocks.cs.ConnectionListener;
 import org.jgroups.blocks.cs.Receiver;
 import org.jgroups.blocks.cs.TcpClient;
 
@@ -20,9 +27,11 @@ import org.jgroups.blocks.cs.TcpClient;
  *
  * @param <A> the answer
  */
-final class StatusClient<A> implements Receiver {
+final class StatusClient<A> implements Receiver, ConnectionListener {
     /** This is enough for the status of more than a hundred thousand keys. */
     private static final int MOST_ANSWER_BYTES = 1 << 26;
+
+    private static final int MOST_CONNECTIONS = 3;
 
     private final StatusFormat format;
     private final Question question;
@@ -37,11 +46,13 @@ final class StatusClient<A> implements Receiver {
 
     /**
      * Asks for the status. Blocks for at most {@code patience} to connect, and for as long again until the answer comes.
+     * Both times begin again if the member closes the connection.
      *
      * @throws Exception if the member does not answer
      */
     static StatusFormat.Answer status(HostPort member, StatusFormat format, Duration patience) throws Exception {
-        return new StatusClient<>(format, Optional.empty(), StatusFormat::status).ask(member, patience);
+        return new StatusClient<>(format, Optional.empty(), StatusFormat::status)
+                .ask(member, patience, MOST_CONNECTIONS);
     }
 
     /**
@@ -50,10 +61,26 @@ final class StatusClient<A> implements Receiver {
      * @throws Exception if the member does not answer
      */
     static List<String> visit(HostPort member, StatusFormat format, Visit visit, Duration patience) throws Exception {
-        return new StatusClient<>(format, Optional.of(visit), StatusFormat::texts).ask(member, patience);
+        int connections = visit.texts().isEmpty() ? MOST_CONNECTIONS : 1; // The texts may have arrived already.
+        return new StatusClient<>(format, Optional.of(visit), StatusFormat::texts).ask(member, patience, connections);
     }
 
-    private A ask(HostPort member, Duration patience) throws Exception {
+    /**
+     * Asks again if the connection breaks. A healthy member closes the connections of all non-members shortly after each new
+     * view, and any connection whose first bytes come late.
+     */
+    private A ask(HostPort member, Duration patience, int connections) throws Exception {
+        try {
+            return askOnce(member, patience);
+        } catch (ExecutionException | SocketException e) {
+            if (connections == 1 || e instanceof ConnectException || e instanceof NoRouteToHostException) {
+                throw e;
+            }
+            return new StatusClient<>(format, question.visit(), content).ask(member, patience, connections - 1);
+        }
+    }
+
+    private A askOnce(HostPort member, Duration patience) throws Exception {
         InetSocketAddress address = member.resolve("peer");
         byte[] frame = format.writeQuestion(question);
         try (TcpClient connection = new TcpClient(null, 0, address.getAddress(), address.getPort())) {
@@ -62,10 +89,19 @@ final class StatusClient<A> implements Receiver {
                     .usePeerConnections(true) // Members expect the address of the sender first.
                     .setMaxLength(MOST_ANSWER_BYTES)
                     .receiver(this);
+            connection.addConnectionListener(this);
             connection.start();
             connection.send(frame, 0, frame.length);
             return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         }
+    }
+
+    @Override
+    public void connectionEstablished(Connection connection) {}
+
+    @Override
+    public void connectionClosed(Connection connection) {
+        answer.completeExceptionally(new EOFException("The member has closed the connection."));
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.highlander.lock.Messages;
 import dev.highlander.lock.Node;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,10 +21,12 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.ObjectMessage;
@@ -86,6 +89,14 @@ class ClusterOverTcpTest {
                 .atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(20))
                 .until(what);
+    }
+
+    /** Asks again, because the texts of a visitor may get lost, and a member on a busy machine may answer late. */
+    private static void awaitAnswer(ThrowingRunnable assertion) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptionsInstanceOf(UnavailableException.class)
+                .untilAsserted(assertion);
     }
 
     @Test
@@ -252,14 +263,15 @@ class ClusterOverTcpTest {
         ClusterBuilder outside = ClusterLocks.builder().peers(known);
         Duration patience = Duration.ofSeconds(10);
 
-        await(() -> outside.secret(SECRET).directory(cluster, patience).stream()
-                .anyMatch(status -> status.waiting().contains("node-1")));
-
-        KeyStatus status = outside.directory(cluster, patience).get(0);
-        assertThat(status.key()).isEqualTo(KEY);
-        assertThat(status.state()).isEqualTo(KeyStatus.State.RUNNING);
-        assertThat(status.holder().orElseThrow().node()).isEqualTo("node-0");
-        assertThat(status.holder().orElseThrow().address()).contains("127.0.0.1:" + ports.get(0));
+        awaitAnswer(() -> assertThat(outside.secret(SECRET).directory(cluster, patience))
+                .singleElement()
+                .satisfies(status -> {
+                    assertThat(status.waiting()).contains("node-1");
+                    assertThat(status.key()).isEqualTo(KEY);
+                    assertThat(status.state()).isEqualTo(KeyStatus.State.RUNNING);
+                    assertThat(status.holder().orElseThrow().node()).isEqualTo("node-0");
+                    assertThat(status.holder().orElseThrow().address()).contains("127.0.0.1:" + ports.get(0));
+                }));
         assertThatThrownBy(() -> outside.secret(WRONG_SECRET).directory(cluster, Duration.ofMillis(300)))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining(known + " does not answer");
@@ -269,15 +281,34 @@ class ClusterOverTcpTest {
                 ofFirst.send("answer");
             }
         });
-        List<String> heard = outside.secret(SECRET).visit(cluster, patience, nodes -> {
+        awaitAnswer(() -> outside.secret(SECRET).visit(cluster, patience, nodes -> {
             BlockingQueue<String> texts = new LinkedBlockingQueue<>();
             nodes.listen(texts::add);
             nodes.send("question");
-            return List.of(texts.take(), texts.take());
-        });
-        assertThat(heard).containsExactly("question", "answer");
+            assertThat(texts.poll(10, TimeUnit.SECONDS)).isEqualTo("question");
+            return assertThat(texts.poll(10, TimeUnit.SECONDS)).isEqualTo("answer");
+        }));
         assertThat(views).isEmpty();
         assertThat(waiter.startable).isEmpty();
+    }
+
+    @Test
+    void somebody_outside_connects_three_times_to_a_member_that_closes_each_connection() throws Exception {
+        try (ServerSocket member = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            member.setSoTimeout(120_000);
+            ClusterBuilder outside = ClusterLocks.builder().peers("127.0.0.1:" + member.getLocalPort());
+            FutureTask<List<KeyStatus>> asking =
+                    new FutureTask<>(() -> outside.directory(cluster, Duration.ofHours(1)));
+            new Thread(asking).start();
+
+            for (int i = 0; i < 3; i++) {
+                try (Socket connection = member.accept()) {
+                    assertThat(connection.getInputStream().read()).isNotNegative();
+                }
+            }
+
+            assertThatThrownBy(() -> asking.get(120, TimeUnit.SECONDS)).hasCauseInstanceOf(UnavailableException.class);
+        }
     }
 
     /** The quorum makes the first node ready, and so calls its listener, when the second one joins. */
