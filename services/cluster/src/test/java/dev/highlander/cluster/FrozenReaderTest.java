@@ -51,6 +51,7 @@ class FrozenReaderTest {
                 problem -> {});
         channel.connect("frozen-" + UUID.randomUUID());
         connections = (Connections) channel.getProtocolStack().getTransport();
+        connections.retainAll(List.of(address)); // Otherwise its connection is closed shortly after the first view.
     }
 
     @AfterEach
