@@ -119,10 +119,12 @@ final class TreeKiller {
         }
         if (!inside.isEmpty() && inside.get(0).isAlive()) { // the id of a dead process may be reused
             children(inside.get(0)).forEach(ProcessHandle::destroyForcibly);
-            inside.get(0).destroyForcibly();
         }
-        if (outside != null) {
+        if (outside != null) { // before the first process: unshare 2.38 reports a killed child with the status 1
             outside.destroyForcibly();
+        }
+        if (!inside.isEmpty() && inside.get(0).isAlive()) {
+            inside.get(0).destroyForcibly();
         }
     }
 

@@ -232,7 +232,7 @@ kill_command() {
     if [ -n "$first" ]; then
       find_children "$first" # they would write until the first one is gone
     fi
-    tree="$children $first $command"
+    tree="$children $command $first" # in this order, or unshare 2.38 would end with the status 1
   elif [ -n "$group$mark" ]; then
     tree=$command
   else

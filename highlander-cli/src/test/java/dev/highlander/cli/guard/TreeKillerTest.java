@@ -3,8 +3,10 @@ package dev.highlander.cli.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,6 +28,28 @@ class TreeKillerTest {
         }
         parent.waitFor();
         assertThat(TreeKiller.children(parent.toHandle())).isEmpty();
+    }
+
+    /** The shell stands for unshare 2.38, which ends with the status 1 if it sees its child killed. */
+    @Test
+    void a_killed_namespace_has_the_status_of_a_kill_although_the_killer_pauses() throws Exception {
+        Process outside = new ProcessBuilder("sh", "-c", "sleep 1000; exit 1").start();
+        ProcessHandle first = await().atMost(Duration.ofMinutes(2))
+                .until(() -> outside.children().toList(), children -> !children.isEmpty())
+                .get(0);
+        ProcessHandle pausing = (ProcessHandle) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ProcessHandle.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(first, arguments);
+                    if (method.getName().equals("destroyForcibly")) {
+                        outside.onExit().get(2, TimeUnit.MINUTES);
+                    }
+                    return result;
+                });
+
+        TreeKiller.killNamespace(outside.toHandle(), List.of(pausing));
+
+        assertThat(outside.waitFor()).isEqualTo(137);
+        await().atMost(Duration.ofMinutes(2)).until(() -> !MarkedProcesses.lives(first));
     }
 
     /** When the parent of a namespace had ended, the guard could kill the children of who had its number next. */
