@@ -31,6 +31,13 @@ public interface Singleton extends AutoCloseable {
         return state() == State.RUNNING;
     }
 
+    /**
+     * Whether the child goes on here during an outage of the lock service. It is stopped unless its key is confirmed again in time.
+     */
+    default boolean isHoldInterrupted() {
+        return false;
+    }
+
     /** The present term, while a child exists here. */
     Optional<Term> term();
 

@@ -167,6 +167,11 @@ final class DoubleClaim implements Claim, Claimant {
             return Math.min(first.deadBy(), second().deadBy());
         }
 
+        @Override
+        public boolean isInterrupted() {
+            return first.isInterrupted() || second().isInterrupted();
+        }
+
         private Hold second() {
             return Objects.requireNonNull(second);
         }

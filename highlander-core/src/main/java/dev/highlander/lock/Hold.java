@@ -41,6 +41,14 @@ public interface Hold {
     long deadBy();
 
     /**
+     * Whether an outage of the lock service has interrupted the checks of this hold. The hold is still valid until {@link #deadBy()},
+     * and the service tries to confirm it again before then.
+     */
+    default boolean isInterrupted() {
+        return false;
+    }
+
+    /**
      * Gives the key back. Call this when the child is down or was never started, also after {@code lost}. Idempotent.
      */
     void release();

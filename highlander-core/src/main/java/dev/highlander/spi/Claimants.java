@@ -84,6 +84,7 @@ public final class Claimants {
         private final Trust trust;
         private final Queued claim;
         private final long startNotBefore;
+        private volatile boolean isInterrupted;
 
         Granted(long number, Queued claim, Trust trust, long startNotBefore) {
             super(claim.key, claim.claimant);
@@ -101,6 +102,11 @@ public final class Claimants {
         @Override
         public long deadBy() {
             return trust.deadBy();
+        }
+
+        @Override
+        public boolean isInterrupted() {
+            return isInterrupted;
         }
 
         @Override
@@ -193,6 +199,23 @@ public final class Claimants {
         Granted lost = holds.get(hold);
         if (lost != null) {
             telling.execute(() -> lost.tellLost(why));
+        }
+    }
+
+    /** Marks a hold as {@linkplain Hold#isInterrupted() interrupted}, for the status and the metrics. Its child goes on. */
+    public void interrupted(long hold) {
+        Granted granted = holds.get(hold);
+        if (granted != null) {
+            granted.isInterrupted = true;
+        }
+    }
+
+    /** Logs that a check has extended the trust in an interrupted hold. Does nothing for any other hold. */
+    public void confirmed(long hold) {
+        Granted granted = holds.get(hold);
+        if (granted != null && granted.isInterrupted) {
+            granted.isInterrupted = false;
+            telling.execute(granted::logConfirmed);
         }
     }
 

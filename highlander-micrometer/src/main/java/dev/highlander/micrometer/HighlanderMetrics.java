@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>{@code highlander.held}: 1 from the grant of the key to its release, else 0
  *   <li>{@code highlander.state}, tagged {@code state}: 1 for the present state, 0 for the others
+ *   <li>{@code highlander.interrupted}: 1 while the child goes on during an outage of the lock service
  *   <li>{@code highlander.paused}: 1 while the key is paused
  *   <li>{@code highlander.drained}: 1 while this node is drained, unless the key is paused too
  *   <li>{@code highlander.label.problem}: 1 while the {@linkplain Singleton#labelProblem() pod's label} can't be set or removed

@@ -52,6 +52,11 @@ final class KeyMeters {
                         of -> of.isAnyIn(present -> present == state));
             }
         }
+        gauge(
+                "highlander.interrupted",
+                "Whether the child goes on during an outage of the lock service",
+                Tags.empty(),
+                of -> of.open.stream().anyMatch(Singleton::isHoldInterrupted) ? 1 : 0);
         gauge("highlander.paused", "Whether the key is paused", Tags.empty(), of -> of.obeys(Standstill.Kind.KEY));
         gauge(
                 "highlander.drained",

@@ -70,6 +70,10 @@ final class HeldTerm implements Term {
         return Optional.ofNullable(ending);
     }
 
+    boolean isInterrupted() {
+        return hold.isInterrupted();
+    }
+
     Optional<URI> address() {
         return Optional.ofNullable(address);
     }

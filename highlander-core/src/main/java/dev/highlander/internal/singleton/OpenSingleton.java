@@ -38,6 +38,11 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     }
 
     @Override
+    public boolean isHoldInterrupted() {
+        return runner.term().filter(HeldTerm::isInterrupted).isPresent();
+    }
+
+    @Override
     public Optional<Term> term() {
         return runner.term().map(term -> term);
     }
