@@ -33,6 +33,9 @@ public final class Cluster implements AutoCloseable {
     private final Site site;
     private final Setup setup;
     private final Listener listener;
+    /** Runs in place of the set-up's class. */
+    private final Optional<Program> program;
+
     private final Watch watch;
     private final List<Place> places = new ArrayList<>();
     private final List<Marker> markers = new ArrayList<>();
@@ -80,7 +83,8 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private Cluster(Site site, Setup setup, Listener listener) {
+    private Cluster(Site site, Setup setup, Listener listener, Optional<Program> program) {
+        this.program = program;
         this.site = site;
         this.setup = setup;
         this.listener = listener;
@@ -113,7 +117,13 @@ public final class Cluster implements AutoCloseable {
 
     /** Three nodes of any kind, on any lock service. */
     public static Cluster start(Site site, Setup setup, Listener listener) {
-        return new Cluster(site, setup, listener);
+        return new Cluster(site, setup, listener, Optional.empty());
+    }
+
+    /** Three nodes that are {@code highlander run}, each with its guard. */
+    static Cluster ofCommands(Site site, Program.OfCommand command, Lease lease, Path directory) {
+        Setup setup = new Setup(UrlNode.class, NodeArguments.Mode.COMMAND, lease, directory);
+        return new Cluster(site, setup, Listener.none(), Optional.of(command));
     }
 
     private NodeProcess start(String name, List<SilentProxy> wires) {
@@ -129,7 +139,8 @@ public final class Cluster implements AutoCloseable {
         NodeProcess node = setup.released.isPresent() && name.startsWith("node-1")
                 ? NodeProcess.start(
                         name, arguments.log(), JavaCommand.on(setup.released.get(), setup.main, arguments.words()))
-                : NodeProcess.start(setup.main, arguments);
+                : program.map(other -> NodeProcess.start(other, arguments))
+                        .orElseGet(() -> NodeProcess.start(setup.main, arguments));
         if (closed) { // by a shutdown hook, meanwhile
             node.close();
         }
@@ -193,7 +204,13 @@ public final class Cluster implements AutoCloseable {
 
     private boolean allReady() {
         requireAlive();
-        return nodes().stream().allMatch(node -> watch.of(node.name()).ready());
+        return nodes().stream().allMatch(this::isReady);
+    }
+
+    private boolean isReady(NodeProcess node) {
+        Tail tail = watch.of(node.name());
+        return program.map(other -> tail.running().isPresent() || other.isReady(tail.ready(), node.said()))
+                .orElse(tail.ready());
     }
 
     private void requireAlive() {

@@ -139,6 +139,8 @@ public final class Drill {
                 awaitTakeover(fault, at);
                 cluster.site().repair(fault);
             }
+            case RESET, RESET_UNSEEN, POOLER_RESTART, RESET_STATISTICS, REPLICA_ATTACHES ->
+                throw new IllegalArgumentException("Only the drill of outages has this: " + fault);
             case SIGKILL_GUARD, DRAIN, RELOAD -> throw new IllegalArgumentException("Only agents have this: " + fault);
         }
     }

@@ -6,6 +6,8 @@ import dev.highlander.Term;
 import dev.highlander.Transition;
 import dev.highlander.WhenStuck;
 import dev.highlander.drills.judge.Line;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
@@ -103,6 +105,13 @@ public final class DrillNode {
             case MANY_TASKS -> highlander.task(id, this::idle).threads(threads);
             case TASK -> highlander.task(id, term -> job.run(term.token()));
             case CAREFUL_TASK, LISTENING_TASK -> highlander.task(id, term -> job.run(term.token(), term));
+            case JOB ->
+                highlander.jobs(
+                        id,
+                        JobSpec.of(
+                                id,
+                                Schedule.fixedDelay(Duration.ofSeconds(1)),
+                                run -> job.run(run.term().token(), run.term())));
             case COMMAND ->
                 ChildSpec.command(
                         id,

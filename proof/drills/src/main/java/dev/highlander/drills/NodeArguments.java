@@ -33,6 +33,8 @@ public record NodeArguments(
         LISTENING_TASK,
         /** A task that makes sure of its term before each line. */
         CAREFUL_TASK,
+        /** The same as one run of a job. */
+        JOB,
         /** An operating-system command, which takes larger steps: whoever stops it is a process away. */
         COMMAND,
         /** A task that writes no lines but its first and its last. */

@@ -28,6 +28,11 @@ public final class RedisSite implements Site {
     public void strike(Fault fault, String holder, List<SilentProxy> wires) {
         switch (fault) {
             case FLUSH -> server.command("FLUSHALL");
+            case RESET_STATISTICS -> server.command("CONFIG", "RESETSTAT");
+            case CRASH -> {
+                server.crash();
+                server.startAgain();
+            }
             case OLD_DUMP -> {
                 server.crash();
                 server.startAgain();

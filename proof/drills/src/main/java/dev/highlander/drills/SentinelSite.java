@@ -65,17 +65,29 @@ public final class SentinelSite implements Site {
     @Override
     public void strike(Fault fault, String holder, List<SilentProxy> wires) {
         RedisServer primary = group.primary();
-        if (fault == Fault.FLUSH) {
-            primary.command("FLUSHALL");
-            return;
-        }
         switch (fault) {
-            case SPLIT -> split(primary.port(), wires);
-            case CRASH -> primary.crash();
+            case FLUSH -> primary.command("FLUSHALL");
+            case RESET_STATISTICS -> primary.command("CONFIG", "RESETSTAT");
+            case REPLICA_ATTACHES -> {
+                primary.command("CLIENT", "KILL", "TYPE", "replica");
+                group.awaitMajority();
+            }
+            case PROMOTION -> {
+                group.sentinels().get(0).command("SENTINEL", "FAILOVER", SentinelGroup.MASTER);
+                group.awaitFailover(primary);
+                group.awaitMajority();
+            }
+            case SPLIT -> {
+                split(primary.port(), wires);
+                group.awaitFailover(primary);
+            }
+            case CRASH -> {
+                primary.crash();
+                deposed = primary;
+                group.awaitFailover(primary);
+            }
             default -> throw new IllegalArgumentException("Sentinel has no drill for this: " + fault);
         }
-        deposed = primary;
-        group.awaitFailover(primary);
     }
 
     /** The holder and the primary reach only each other. */

@@ -36,10 +36,14 @@ public final class Servers implements Site {
 
     /** A primary of that major and a standby that streams from it. */
     public static Servers pair(int major) {
+        return pair(major, "");
+    }
+
+    static Servers pair(int major, String urlPrefix) {
         PostgresServer primary = PostgresServer.start(major);
         try {
             return new Servers(
-                    List.of(primary, PostgresServer.builder().standbyOf(primary).start()), "");
+                    List.of(primary, PostgresServer.builder().standbyOf(primary).start()), urlPrefix);
         } catch (RuntimeException e) {
             primary.close();
             throw e;

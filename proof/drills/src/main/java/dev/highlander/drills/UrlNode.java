@@ -13,6 +13,9 @@ public final class UrlNode {
     public static void main(String[] args) throws InterruptedException {
         NodeArguments arguments = NodeArguments.parse(args);
         LockSettings settings = settings(arguments.url());
+        if (arguments.ledger()) {
+            settings = settings.set("ledger", "true");
+        }
         LockService service = LockServices.of(Context.PLAIN)
                 .find(arguments.mode().listens() ? settings.set("listen", "auto") : settings);
         DrillNode.run(arguments, service.open(Node.named(arguments.name()), arguments.lease()));

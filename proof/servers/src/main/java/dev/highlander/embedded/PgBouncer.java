@@ -22,12 +22,14 @@ public final class PgBouncer implements AutoCloseable {
     private static final Path PROGRAM = Programs.find("pgbouncer").orElse(Path.of("/usr/sbin/pgbouncer"));
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
 
-    private final Process process;
+    private final ProcessBuilder program;
     private final int port;
     private final Path log;
+    private Process process;
 
-    private PgBouncer(Process process, int port, Path log) {
-        this.process = process;
+    private PgBouncer(ProcessBuilder program, int port, Path log) throws IOException {
+        this.program = program;
+        this.process = program.start();
         this.port = port;
         this.log = log;
     }
@@ -74,9 +76,7 @@ public final class PgBouncer implements AutoCloseable {
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
             words.addAll(List.of(PROGRAM.toString(), file.toString()));
-            Process process =
-                    Programs.builder(words).redirectOutput(log.toFile()).start();
-            PgBouncer started = new PgBouncer(process, port, log);
+            PgBouncer started = new PgBouncer(Programs.builder(words).redirectOutput(log.toFile()), port, log);
             started.awaitListening();
             return started;
         } catch (IOException e) {
@@ -104,6 +104,17 @@ public final class PgBouncer implements AutoCloseable {
             return true;
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /** Kills it, and starts it again on the same port. */
+    public void restart() {
+        process.destroyForcibly().onExit().join();
+        try {
+            process = program.start();
+            awaitListening();
+        } catch (IOException e) {
+            throw new PostgresServerException("PgBouncer was not restarted: " + e.getMessage(), e);
         }
     }
 

@@ -163,6 +163,13 @@ public final class SentinelGroup implements AutoCloseable {
         return primary();
     }
 
+    /** Waits until one other server follows the primary, so that a majority acknowledges writes. */
+    public void awaitMajority() {
+        RedisServer primary = primary();
+        primary.await(
+                "have a replica", () -> primary.command("INFO", "replication").contains("state=online"));
+    }
+
     /** Waits until both other servers follow the primary. */
     public void awaitWhole() {
         sentinels

@@ -37,6 +37,10 @@ public final class SilentProxy implements AutoCloseable {
     private final Gate toServer = new Gate();
     private final Gate fromServer = new Gate();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    /** Sockets to the server that stay open, although their client has been reset. */
+    private final Set<Socket> halfOpen = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean refuses;
     private volatile boolean closed;
 
     /** To that port of this machine. */
@@ -80,7 +84,22 @@ public final class SilentProxy implements AutoCloseable {
         fromServer.shut(fromIt);
     }
 
+    /** Closes each new connection at once, until healed. */
+    public void refuse() {
+        refuses = true;
+    }
+
+    /** Ends all connections. Unless {@code serverSeesIt}, the server keeps its side of them, as behind a firewall that has restarted. */
+    public void reset(boolean serverSeesIt) {
+        List<Socket> all = List.copyOf(open);
+        if (!serverSeesIt) {
+            all.stream().filter(socket -> socket.getPort() == target).forEach(halfOpen::add);
+        }
+        all.forEach(this::close);
+    }
+
     public void heal() {
+        refuses = false;
         silence(false, false);
     }
 
@@ -99,6 +118,10 @@ public final class SilentProxy implements AutoCloseable {
 
     private void connect(Socket client) {
         toServer.pass();
+        if (refuses) {
+            close(client);
+            return;
+        }
         try {
             Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
             open.add(server);
@@ -147,6 +170,9 @@ public final class SilentProxy implements AutoCloseable {
     }
 
     private void close(Socket socket) {
+        if (halfOpen.contains(socket) && !closed) {
+            return;
+        }
         open.remove(socket);
         try {
             socket.close();
