@@ -106,6 +106,7 @@ class ChosenLockServiceTest {
             --local --drivers=/e                                 | --jdbc is not given
             --local --quorum=2                                   | --cluster is not given
             --jdbc=jdbc:postgresql://b/y --synchronous-heartbeats | --synchronous-heartbeats has no meaning
+            --local --stop-on-outage                             | --stop-on-outage has no meaning
             local=true ledger=true                               | --ledger has no meaning
             local=true HIGHLANDER_QUIET_HEARTBEATS=true          | --quiet-heartbeats has no meaning
             """)

@@ -69,10 +69,10 @@ class ListedSettingsTest {
     @Test
     void each_setting_of_a_database_has_an_option() throws IOException {
         assertGiven(
-                "--postgres=postgres://a/x --ledger=s --job-records --quiet-heartbeats --synchronous-heartbeats",
+                "--postgres=postgres://a/x --ledger=s --job-records --quiet-heartbeats --synchronous-heartbeats --stop-on-outage",
                 listedExcept("postgres", "user", "password", "listen", "application"));
         assertGiven(
-                "--jdbc=jdbc:mysql://a/x --jdbc-schema=s --not-replicated",
+                "--jdbc=jdbc:mysql://a/x --jdbc-schema=s --not-replicated --stop-on-outage",
                 listedExcept("jdbc", "user", "password", "listen"));
     }
 

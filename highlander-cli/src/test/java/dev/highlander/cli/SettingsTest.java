@@ -61,6 +61,7 @@ class SettingsTest {
             Map.entry("job-output", List.of("false", "true", "false")),
             Map.entry("job-records", List.of("false", "true", "false")),
             Map.entry("synchronous-heartbeats", List.of("false", "true", "false")),
+            Map.entry("stop-on-outage", List.of("false", "true", "false")),
             Map.entry("quiet-heartbeats", List.of("false", "true", "false")),
             Map.entry("stored-requests-only", List.of("false", "true", "false")),
             Map.entry("if-free", List.of("false", "true", "false")),

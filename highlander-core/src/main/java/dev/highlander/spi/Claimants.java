@@ -215,7 +215,10 @@ public final class Claimants {
         Granted granted = holds.get(hold);
         if (granted != null && granted.isInterrupted) {
             granted.isInterrupted = false;
-            telling.execute(granted::logConfirmed);
+            telling.execute(() -> System.getLogger("dev.highlander.lock.outage")
+                    .log(
+                            System.Logger.Level.INFO,
+                            granted.key() + ": the key is confirmed again after an interruption, in the same term."));
         }
     }
 

@@ -23,6 +23,7 @@ public class Explanation {
 
     private final Guarantee guarantee;
     private final Stop stop;
+    private final boolean takesKeysBack;
 
     /**
      * How the command is stopped.
@@ -51,8 +52,14 @@ public class Explanation {
     public record Case(String id, String what, String copy, String next, Mishap mishap) {}
 
     public Explanation(Guarantee guarantee, Stop stop) {
+        this(guarantee, stop, false);
+    }
+
+    /** {@code takesKeysBack} is true if a holder goes on through a short outage of the lock service. */
+    protected Explanation(Guarantee guarantee, Stop stop, boolean takesKeysBack) {
         this.guarantee = guarantee;
         this.stop = stop;
+        this.takesKeysBack = takesKeysBack;
     }
 
     /** Writes a limit in words, rounded up so that it is still a limit. */
@@ -68,6 +75,19 @@ public class Explanation {
 
     public final Stop stop() {
         return stop;
+    }
+
+    /** The longest outage of the lock service that stops nothing, which is 0.3 leases. Empty if any outage may stop the command. */
+    public final Optional<Duration> harmlessOutage() {
+        return guarantee.lease().filter(lease -> takesKeysBack).map(lease -> Duration.ofNanos(lease.nanos() * 3 / 10));
+    }
+
+    /** The fate of the command in an outage. {@code stopped} is its fate if the outage is not harmless. */
+    protected final String inOutage(String stopped) {
+        return harmlessOutage()
+                        .map(limit -> "goes on if that is over within " + DurationText.of(limit) + "; else ")
+                        .orElse("")
+                + stopped;
     }
 
     /** The longest time until the next copy starts, in words. */
@@ -117,7 +137,9 @@ public class Explanation {
 
     /** A remark that follows "One copy of the command while all is well". */
     public String afterOneCopy() {
-        return guarantee.lease().isEmpty() ? "" : ", none while " + server() + " is out of reach";
+        return guarantee.lease().isEmpty()
+                ? ""
+                : ", none while " + server() + " is out of reach" + (takesKeysBack ? " for long" : "");
     }
 
     /** A remark that follows the worst overlap. */
@@ -148,7 +170,7 @@ public class Explanation {
                     "restart",
                     Character.toUpperCase(server().charAt(0)) + server().substring(1)
                             + " restarts, or another server takes its place",
-                    onLoss,
+                    inOutage(onLoss),
                     takeover(Mishap.RESTART) + " after it can be reached again",
                     Mishap.RESTART));
         }

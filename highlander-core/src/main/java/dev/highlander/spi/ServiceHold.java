@@ -59,10 +59,6 @@ public abstract class ServiceHold implements Hold {
         }
     }
 
-    final void logConfirmed() {
-        LOG.log(Level.INFO, key + ": the key is confirmed again after an interruption, in the same term.");
-    }
-
     private void tell(Runnable telling) {
         try {
             telling.run();

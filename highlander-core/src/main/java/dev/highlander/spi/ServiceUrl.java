@@ -62,6 +62,7 @@ public final class ServiceUrl {
                 "quiet-heartbeats",
                 "synchronous-heartbeats",
                 "not-replicated",
+                "stop-on-outage",
                 "listen")) {
             if (settings.url().contains("?" + name + "=") || settings.url().contains("&" + name + "=")) {
                 context.warn("The parameter " + name + " has no effect in this URL, which is for the database's driver."

@@ -63,6 +63,19 @@ class ClaimantsTest implements Claimant {
     }
 
     @Test
+    void an_interrupted_hold_is_not_lost_and_says_so_until_it_is_confirmed() {
+        Hold hold = claimants.settling(number, HOLD, trust, 500);
+        claimants.startable(HOLD, 42);
+
+        claimants.interrupted(HOLD);
+        assertThat(hold.isInterrupted()).isTrue();
+
+        claimants.confirmed(HOLD);
+        assertThat(hold.isInterrupted()).isFalse();
+        assertThat(seen).containsExactly("granted, not before 500", "startable 42");
+    }
+
+    @Test
     void a_grant_that_crosses_a_withdrawal_is_released_unseen() {
         claim.withdraw();
         claimants.settling(number, HOLD, trust, 500);

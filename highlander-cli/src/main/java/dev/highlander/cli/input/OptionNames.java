@@ -70,6 +70,7 @@ public final class OptionNames {
             "schema",
             "secret",
             "secret-file",
+            "stop-on-outage",
             "stop-within",
             "stored-requests-only",
             "succeeded-within",

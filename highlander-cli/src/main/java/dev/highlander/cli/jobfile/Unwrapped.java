@@ -28,6 +28,7 @@ record Unwrapped(String script, Map<String, String> options, boolean isWhole) {
             "not-replicated",
             "quiet-heartbeats",
             "quiet",
+            "stop-on-outage",
             "stored-requests-only",
             "synchronous-heartbeats",
             "verbose");

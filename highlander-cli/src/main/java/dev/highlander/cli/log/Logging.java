@@ -21,8 +21,8 @@ public final class Logging {
     /** The logger that recommends the setting {@code listen}. */
     static final String ADVICE = "dev.highlander.advice";
 
-    /** The loggers that are shown without {@code -v}: requests of other nodes and operators, and advice on settings. */
-    static final List<String> ALWAYS_SHOWN = List.of("dev.highlander.requests", ADVICE);
+    /** The loggers that are shown without {@code -v}: requests of other nodes and operators, ends of outages, and advice on settings. */
+    static final List<String> ALWAYS_SHOWN = List.of("dev.highlander.requests", "dev.highlander.lock.outage", ADVICE);
 
     /** The logger of jobs, whose warnings are shown without {@code -v}. They name each tick that does not run. */
     static final String JOBS = "dev.highlander.job";

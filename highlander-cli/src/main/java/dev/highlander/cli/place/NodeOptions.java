@@ -63,6 +63,14 @@ public final class NodeOptions {
     private boolean synchronousHeartbeats;
 
     @Option(
+            names = "--stop-on-outage",
+            order = 22,
+            description =
+                    "Stop the command as soon as the lock service has lost this node's session or records. By default,"
+                            + " the command goes on through an outage of up to 0.3 leases.")
+    private boolean stopOnOutage;
+
+    @Option(
             names = "--connect-timeout",
             paramLabel = "TIME",
             order = 23,
@@ -110,6 +118,10 @@ public final class NodeOptions {
 
     boolean synchronousHeartbeats() {
         return synchronousHeartbeats;
+    }
+
+    boolean stopsOnOutage() {
+        return stopOnOutage;
     }
 
     public boolean keepsLedger() {

@@ -199,6 +199,11 @@ public final class PlaceOptions implements Settings.Aware {
             refuseIf(how.synchronousHeartbeats(), "synchronous-heartbeats", "it is a setting of --postgres");
         }
         refuseIf(how.asksForJobRecords() && is("cluster"), "job-records", "a peer cluster stores nothing");
+        refuseIf(how.stopsOnOutage() && !takesKeysBack(), "stop-on-outage", "this lock service takes no key back");
+    }
+
+    private boolean takesKeysBack() {
+        return provider().settings().contains("stop-on-outage");
     }
 
     private void refuseIf(boolean isOn, String option, String why) {
@@ -228,6 +233,9 @@ public final class PlaceOptions implements Settings.Aware {
         refuseUnrelated();
         Addresses.forgetSoon();
         LockSettings all = withOptions(LockSettings.of(url(environment)).namespace(namespace), how);
+        if (how.stopsOnOutage() && takesKeysBack()) {
+            all = all.set("stop-on-outage", "true");
+        }
         LockService service =
                 configure(listen.isOn() ? all.set(Listen.SETTING, listen.toString()) : all, environment, guarded);
         if (service.urlHasSecret() && !given().isEmpty()) {

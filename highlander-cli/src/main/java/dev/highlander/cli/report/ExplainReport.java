@@ -6,6 +6,7 @@ import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.Listen;
+import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -121,6 +122,12 @@ public record ExplainReport(
         lines.add("");
         lines.add("What is guaranteed");
         lines.add("  One copy of the command while all is well" + texts.afterOneCopy() + ".");
+        texts.harmlessOutage()
+                .ifPresent(
+                        limit -> lines.add(
+                                "  An outage of up to " + DurationText.of(limit)
+                                        + " (0.3 leases) stops nothing, unless the key is shared with other"
+                                        + " programs. A failover of a minute needs --lease 200s, and a takeover after a kill then takes 250 s without --listen."));
         lines.add("  " + (guarantee().neverTwo() ? "Never two" : "Two copies are possible") + "; worst overlap "
                 + guarantee()
                         .bounds()
@@ -170,7 +177,7 @@ public record ExplainReport(
                                 ? "."
                                 : "; one that takes "
                                         + atMost(Duration.ofNanos(new Lease(lease).replyLimit()))
-                                        + " loses the key."));
+                                        + " counts as an outage."));
             }
         }
         return String.join("\n", lines);
@@ -185,6 +192,7 @@ public record ExplainReport(
         json.put("tokensFence", guarantee().tokensFence());
         json.put("worstOverlapMillis", millis(guarantee().bounds().overlap().orElse(null)));
         json.put("leaseMillis", millis(lease()));
+        json.put("harmlessOutageMillis", millis(texts.harmlessOutage().orElse(null)));
         json.put("graceMillis", millis(stop.grace));
         json.put(
                 "graceOnLossMillis",

@@ -182,6 +182,7 @@ public final class Run {
         if (page != null) {
             page.standstill(started::standstill);
             page.labelProblem(started::labelProblem);
+            page.interrupted(started::isHoldInterrupted);
         }
         account.begin();
         new ConnectionWatch(narrator, page == null ? condition -> {} : page::condition, options.manager, () -> gaveUp)

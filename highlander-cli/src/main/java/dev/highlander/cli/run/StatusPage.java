@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ final class StatusPage implements SingletonListener, StatusServer.Page {
     private long starts;
     private Supplier<Optional<Standstill>> standstill = Optional::empty;
     private Supplier<Optional<Problem>> labelProblem = Optional::empty;
+    private BooleanSupplier interrupted = () -> false;
 
     /** {@code clock} is {@link System#nanoTime()}, or a substitute in tests. */
     StatusPage(Facts facts, LongSupplier clock, Instant now) {
@@ -62,6 +64,10 @@ final class StatusPage implements SingletonListener, StatusServer.Page {
 
     synchronized void labelProblem(Supplier<Optional<Problem>> of) {
         labelProblem = of;
+    }
+
+    synchronized void interrupted(BooleanSupplier of) {
+        interrupted = of;
     }
 
     synchronized void condition(Condition condition) {
@@ -109,6 +115,9 @@ final class StatusPage implements SingletonListener, StatusServer.Page {
                 facts.lease.map(lease -> lease.length().toMillis()).orElse(null));
         fields.put("standstill", standstill.get().orElse(null));
         labelProblem.get().ifPresent(problem -> fields.put("labelProblem", Health.fields(problem)));
+        if (interrupted.getAsBoolean()) {
+            fields.put("interrupted", true);
+        }
         fields.put("health", healthFields());
         fields.put("lockService", Health.fields(health.present()));
         return JsonLine.of(fields);

@@ -41,7 +41,7 @@ final class PostgresExplanation extends Explanation {
     private final boolean asked;
 
     PostgresExplanation(PostgresBounds bounds, Guarantee guarantee, Stop stop, ServiceUrl settings, boolean asked) {
-        super(guarantee, stop);
+        super(guarantee, stop, !settings.isOn("stop-on-outage"));
         this.bounds = bounds;
         this.ledger = settings.isOn("ledger");
         this.synchronous = settings.isOn("synchronous-heartbeats");
@@ -76,6 +76,7 @@ final class PostgresExplanation extends Explanation {
         String onLoss = (kills ? "killed" : "told to stop") + " within " + atMost(bounds.stopBegins())
                 + " of the last check, " + (kills ? "" : "killed after " + grace + ", ") + "dead within "
                 + atMost(bounds.childIsDead());
+        String atOnce = kills ? "killed at once" : "told to stop at once, killed after " + grace;
         String settled = atMost(bounds.takeoverAfterCrash());
         String silence = quiet
                 ? atMost(bounds.takeoverAfterSilence()) + " after the last check"
@@ -109,19 +110,19 @@ final class PostgresExplanation extends Explanation {
                 new Case(
                         "restart",
                         "Its session is ended, or the database restarts",
-                        kills ? "killed at once" : "told to stop at once, killed after " + grace,
+                        harmlessOutage().isPresent() ? inOutage(onLoss) : atOnce,
                         takeover(Mishap.RESTART) + " after the database can be reached again",
                         Mishap.RESTART),
                 new Case(
                         "promotion",
                         "A standby of the database is promoted",
-                        onLoss,
+                        inOutage(onLoss),
                         takeover(Mishap.PROMOTION) + " after it accepts connections as the primary",
                         Mishap.PROMOTION),
                 new Case(
                         "outage",
                         "The database is out of reach for everybody",
-                        onLoss,
+                        inOutage(onLoss),
                         takeover(Mishap.OUTAGE) + " after it is back",
                         Mishap.OUTAGE));
     }

@@ -53,6 +53,10 @@ public final class SingletonReports {
                                 .filter(never -> state == State.STANDBY && !singleton.isCandidate()))
                         .orElseGet(() -> why(
                                 state, singleton.settling(), singleton.standingAside(), term.map(Term::since), facts))
+                        .concat(
+                                singleton.isHoldInterrupted()
+                                        ? " The connection to the lock service is interrupted."
+                                        : "")
                         .concat(singleton
                                 .labelProblem()
                                 .map(problem -> " " + problem)

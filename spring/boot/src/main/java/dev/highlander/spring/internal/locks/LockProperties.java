@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -177,6 +178,9 @@ final class LockProperties {
                         binder.bind("highlander.redis.servers", String.class).orElse(null));
             case "file" -> values.put("directory", text(properties.local().directory()));
             default -> {} // its settings are parameters of its URL
+        }
+        if (Set.of("postgres", "jdbc", "redis", "kubernetes").contains(provider)) {
+            values.put("stop-on-outage", isOn("highlander.stop-on-outage"));
         }
         return values;
     }
