@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param child the options that it shares with {@code highlander run}
  * @param killsOnLoss whether a lost key kills the command at once
  * @param keepsOutput whether the end of its output is kept for {@code highlander logs}
+ * @param isUndeclaredDaemon whether it has neither a schedule nor a {@code restart} of its own, and so may have lost a line
+ * @param sameMachine the key that an agent must hold before it claims the job's own
  * @param timing empty for a daemon
  */
 public record JobDefinition(
@@ -38,6 +40,9 @@ public record JobDefinition(
         List<String> preferredNodes,
         List<String> avoidedNodes,
         boolean keepsOutput,
+        boolean isEnabled,
+        boolean isUndeclaredDaemon,
+        Optional<Key> sameMachine,
         Optional<Timing> timing) {
     /** The name of the command in messages. The text of a script may hold secrets, and the name of its shell says nothing. */
     public String program() {

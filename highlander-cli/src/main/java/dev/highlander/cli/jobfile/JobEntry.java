@@ -28,7 +28,11 @@ final class JobEntry {
         this.own = own;
         this.defaults = defaults;
         this.errors = errors;
-        isScheduled = own.has(Setting.SCHEDULE);
+        isScheduled = own.has(Setting.SCHEDULE) || own.has(Setting.EVERY);
+    }
+
+    boolean isScheduled() {
+        return isScheduled;
     }
 
     /** The section that decides {@code setting}. */
@@ -67,7 +71,13 @@ final class JobEntry {
         var preferred = hashed(get(Setting.PREFERRED_NODES).orElse(List.of()));
         var avoided = hashed(get(Setting.AVOIDED_NODES).orElse(List.of()));
         boolean keepsOutput = hashed(get(Setting.KEEP_OUTPUT).orElse(true));
-        var timing = own.get(Setting.SCHEDULE).map(this::timing);
+        ZoneId zone = get(Setting.ZONE).orElse(ZoneId.of("UTC"));
+        var timing = own.get(Setting.SCHEDULE)
+                .map(expression -> Schedule.cron(expression, zone))
+                .or(() -> own.get(Setting.EVERY))
+                .map(schedule -> timing(schedule, zone));
+        // Only a name that is present is hashed, so that a job without one keeps the hash that 0.3.0 gives it.
+        var sameMachine = get(Setting.SAME_MACHINE).map(this::hashed);
         return new JobDefinition(
                 key,
                 name.line(),
@@ -83,6 +93,9 @@ final class JobEntry {
                 preferred,
                 avoided,
                 keepsOutput,
+                get(Setting.ENABLED).orElse(true),
+                !isScheduled && own.get(Setting.RESTART).isEmpty() && !own.isWrong(Setting.RESTART),
+                sameMachine,
                 timing);
     }
 
@@ -96,6 +109,11 @@ final class JobEntry {
             errors.add(
                     own.line(Setting.SHELL),
                     "The job has both command and shell. Keep one: shell is a script for /bin/sh, not the name of a shell.");
+        }
+        if (own.has(Setting.EVERY) && own.has(Setting.SCHEDULE)) {
+            refuse(Setting.EVERY, "and schedule both say when the job runs. Keep one of them.");
+        } else if (own.has(Setting.EVERY) && own.get(Setting.ZONE).isPresent()) {
+            refuse(Setting.ZONE, "has no meaning with every, which ignores the time of day. Remove it.");
         }
         for (Setting<?> setting : Setting.BY_NAME.values()) {
             if (own.get(setting).isPresent() && !setting.appliesTo(isScheduled)) {
@@ -128,14 +146,13 @@ final class JobEntry {
         return values.keySet().removeIf(given::isIdle) ? ChildOptions.of(values) : given;
     }
 
-    private JobDefinition.Timing timing(String expression) {
+    private JobDefinition.Timing timing(Schedule schedule, ZoneId zone) {
         int retries = hashed(get(Setting.RETRIES).orElse(0));
         if (own.get(Setting.RETRY_PAUSE).isPresent() && !source(Setting.RETRIES).has(Setting.RETRIES)) {
             refuse(Setting.RETRY_PAUSE, "has no meaning without retries. Give both, or remove it.");
         }
-        ZoneId zone = get(Setting.ZONE).orElse(ZoneId.of("UTC"));
         return new JobDefinition.Timing(
-                hashed(Schedule.cron(expression, zone)),
+                hashed(schedule),
                 zone,
                 hashed(limit(Setting.TIME_LIMIT)),
                 retries,

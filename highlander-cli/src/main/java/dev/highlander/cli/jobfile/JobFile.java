@@ -1,21 +1,25 @@
 package dev.highlander.cli.jobfile;
 
+import dev.highlander.lock.Key;
 import dev.highlander.spi.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A job file as it was read.
  *
- * @param jobs in the order of the file; empty if there is an error
+ * @param entries all jobs in the order of the file, also those that are switched off; empty if there is an error
  * @param errors one line for each, such as {@code jobs.yaml:12: What is wrong. What to do.}
  */
-public record JobFile(List<JobDefinition> jobs, List<String> errors) {
+public record JobFile(Path path, List<JobDefinition> entries, List<String> errors) {
     static final int MOST_BYTES = 2 << 20;
 
     public JobFile {
-        jobs = List.copyOf(jobs);
+        entries = List.copyOf(entries);
         errors = List.copyOf(errors);
     }
 
@@ -42,7 +46,45 @@ public record JobFile(List<JobDefinition> jobs, List<String> errors) {
         } catch (Refusal e) {
             errors.add(e.line, e.text());
         }
-        return new JobFile(jobs, errors.lines(file.toString()));
+        return new JobFile(file, jobs, errors.lines(file.toString()));
+    }
+
+    /** The jobs that are switched on. */
+    public List<JobDefinition> jobs() {
+        return entries.stream().filter(JobDefinition::isEnabled).toList();
+    }
+
+    /** Lines like those of {@link #errors}, which do not refuse the file. */
+    public List<String> warnings() {
+        return undeclared(key -> true, "has no schedule, so it runs as a daemon");
+    }
+
+    /** The errors of this file as a replacement for {@code earlier}. */
+    public List<String> errorsAfter(JobFile earlier) {
+        Set<Key> scheduled = earlier.entries.stream()
+                .filter(job -> job.timing().isPresent())
+                .map(job -> job.key().normal())
+                .collect(Collectors.toSet());
+        return errors.isEmpty()
+                ? undeclared(scheduled::contains, "has lost its schedule, and would become a daemon")
+                : errors;
+    }
+
+    private List<String> undeclared(Predicate<Key> among, String what) {
+        return entries.stream()
+                .filter(job -> job.isUndeclaredDaemon() && among.test(job.key().normal()))
+                .map(job -> lineAbout(job, undeclared(job, what)))
+                .toList();
+    }
+
+    static String undeclared(JobDefinition job, String what) {
+        return "The job " + job.key() + " " + what
+                + ". If it is a daemon, give it restart: always; to switch it off, keep its schedule and add enabled: false.";
+    }
+
+    /** Puts the place of {@code job} before {@code text}. */
+    public String lineAbout(JobDefinition job, String text) {
+        return Errors.line(path.toString(), job.line(), text);
     }
 
     private static void checkRights(Path file, Errors errors) {

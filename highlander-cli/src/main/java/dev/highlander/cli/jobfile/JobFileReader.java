@@ -85,6 +85,36 @@ final class JobFileReader {
         }
         YamlTree.checkSize(entries.size() + (shared == null ? 0 : shared.value().size() * count), line);
         entries.pairs().forEach(this::job);
+        checkSameMachine();
+    }
+
+    private void checkSameMachine() {
+        Map<Key, JobDefinition> firsts = new HashMap<>();
+        jobs.forEach(job -> job.sameMachine().ifPresent(name -> {
+            JobDefinition first = firsts.computeIfAbsent(name, unused -> job);
+            Yaml.Text namesake = keys.get(look(name));
+            if (namesake != null) {
+                errors.add(
+                        namesake.line(),
+                        "The job " + Section.shown(namesake)
+                                + " has the same name as a same-machine, and each needs a key of its own. Rename one of them.");
+            }
+            if (!first.preferredNodes().equals(job.preferredNodes())
+                    || !first.avoidedNodes().equals(job.avoidedNodes())) {
+                errors.add(
+                        job.line(),
+                        "The job shares its machine with the job in line " + first.line()
+                                + ", but has other preferred-nodes or avoided-nodes. Give both the same, for example in defaults.");
+            }
+        }));
+        // No file of 0.3.0 has same-machine, so this error refuses no file that used to run.
+        if (!firsts.isEmpty() || defaults.has(Setting.SAME_MACHINE)) {
+            jobs.stream()
+                    .filter(JobDefinition::isUndeclaredDaemon)
+                    .forEach(job -> errors.add(
+                            job.line(),
+                            JobFile.undeclared(job, "has no schedule, and does not say that it is a daemon")));
+        }
     }
 
     private void defaults(Yaml value) {
@@ -121,7 +151,7 @@ final class JobFileReader {
         }
         Section own = new Section(mapping, defaults, errors);
         JobEntry entry = new JobEntry(own, defaults, errors);
-        JobDefinition job = entry.define(key(name, own.has(Setting.SCHEDULE)), name);
+        JobDefinition job = entry.define(key(name, entry.isScheduled()), name);
         jobs.add(job);
         // A text that is split, or an alias, makes more strings than the tree has counted.
         words += job.words().size()

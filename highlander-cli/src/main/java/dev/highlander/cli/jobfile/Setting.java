@@ -6,6 +6,8 @@ import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.Durations;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +37,7 @@ final class Setting<T> {
             new Setting<>("command", Scope.ALL, (given, errors) -> Values.command(given));
     static final Setting<List<String>> SHELL =
             new Setting<>("shell", Scope.ALL, (given, errors) -> Values.shell(given));
+    static final Setting<Boolean> ENABLED = text("enabled", Scope.ALL, Values::flag);
     static final Setting<String> USER = text("user", Scope.ALL, Values::user);
     static final Setting<Map<String, String>> ENVIRONMENT =
             new Setting<>("environment", Scope.ALL, Values::environment);
@@ -48,6 +51,8 @@ final class Setting<T> {
     static final Setting<Boolean> ON_LOSS = text("on-loss", Scope.ALL, GuardOptions::killsOnLoss);
 
     static final Setting<String> SCHEDULE = text("schedule", Scope.SCHEDULED, Values::schedule);
+    static final Setting<Schedule> EVERY = text("every", Scope.SCHEDULED, Values::rate);
+    static final Setting<Key> SAME_MACHINE = text("same-machine", Scope.SCHEDULED, Values::machineKey);
     static final Setting<ZoneId> ZONE = text("zone", Scope.SCHEDULED, Values::zone);
     static final Setting<Duration> TIME_LIMIT = text("time-limit", Scope.SCHEDULED, new Converters.OfLimit()::convert);
     static final Setting<Integer> RETRIES = text("retries", Scope.SCHEDULED, Values::retries);
@@ -68,7 +73,7 @@ final class Setting<T> {
 
     static final List<Setting<String>> OF_CHILD =
             List.of(GRACE, RESTART, BACKOFF, READY_WHEN, READY_TIMEOUT, ON_CHANGE, POD_LABEL);
-    static final List<Setting<?>> WITHOUT_DEFAULT = List.of(COMMAND, SHELL, SCHEDULE, ADDRESS, POD_LABEL);
+    static final List<Setting<?>> WITHOUT_DEFAULT = List.of(COMMAND, SHELL, SCHEDULE, EVERY, ADDRESS, POD_LABEL);
 
     final String name;
     final Scope scope;

@@ -5,6 +5,7 @@ import dev.highlander.cli.input.Durations;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Node;
 import dev.highlander.spi.SpellingSuggestion;
 import dev.highlander.supervisor.Command;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
@@ -218,10 +220,27 @@ final class Values {
     static String schedule(String text) {
         if (text.equalsIgnoreCase("@reboot")) {
             throw new IllegalArgumentException(
-                    "@reboot names no time, because a cluster does not boot as a whole. Remove the schedule to get a daemon.");
+                    "@reboot names no time, because a cluster does not boot as a whole. For a daemon, write restart: always instead.");
         }
         var unused = Schedule.cron(text);
         return text.toLowerCase(Locale.ROOT);
+    }
+
+    static Schedule rate(String text) {
+        Duration period = Durations.parse(text);
+        if (period.toSeconds() < 1) {
+            throw Durations.refusal(text, "is too short. Use at least 1s.");
+        }
+        return Schedule.fixedRate(period);
+    }
+
+    static Key machineKey(String text) {
+        if (text.matches("(?i)true|false|yes|no|on|off") || !(Key.parse(text) instanceof Key.Named key)) {
+            throw Durations.refusal(
+                    text,
+                    "is not a name. Give the jobs that belong together a name such as billing, or cancel a default with \"\".");
+        }
+        return key.normal();
     }
 
     static ZoneId zone(String text) {

@@ -84,7 +84,8 @@ class JobFileTest {
         assertThat(timing.catchUp()).contains(Duration.ofHours(6));
         assertThat(timing.overlap()).isEqualTo(JobSpec.Overlap.SKIP);
         assertThat(timing.ping()).contains(URI.create("https://monitor.example/backup"));
-        assertThat(NextTicks.describe(new JobFile(jobs, List.of()), Instant.parse("2027-03-27T00:00:00Z")))
+        assertThat(NextTicks.describe(
+                        new JobFile(Path.of("jobs.yaml"), jobs, List.of()), Instant.parse("2027-03-27T00:00:00Z")))
                 .isEqualTo(example("text"));
     }
 
