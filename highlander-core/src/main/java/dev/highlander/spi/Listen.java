@@ -96,7 +96,7 @@ public final class Listen {
     }
 
     /**
-     * Announces a guard without this process. This is safe only if a lock stays held while this process lives, as on Postgres.
+     * Announces a guard without this process. This is safe only if no child can outlive the guard.
      */
     @CheckReturnValue
     public Listen guardAlone() {

@@ -14,10 +14,11 @@ public final class AnnouncementFormat {
     private AnnouncementFormat() {}
 
     public static String wire(Announcement announcement) {
-        return announcement.run().hex() + " " + announcement.at();
+        Announcement guarded = announcement.guarded();
+        return announcement.run().hex() + " " + announcement.at() + (guarded == null ? "" : "," + wire(guarded));
     }
 
-    /** Reads the words of {@link #wire}; returns null for anything else. */
+    /** Reads the words of one process; returns null for anything else. */
     public static @Nullable Announcement parse(String run, String at) {
         Read before = latest;
         if (before != null && before.run.equals(run) && before.at.equals(at)) {
@@ -30,6 +31,16 @@ public final class AnnouncementFormat {
         } catch (IllegalArgumentException e) {
             return null;
         }
+    }
+
+    /** Reads a process, or a guard with its node; returns null for anything else. */
+    public static @Nullable Announcement parseAsOne(String text) {
+        List<Announcement> all = parseAll(text);
+        return switch (all.size()) {
+            case 1 -> all.get(0);
+            case 2 -> new Announcement(all.get(0).run(), all.get(0).at(), all.get(1));
+            default -> null;
+        };
     }
 
     /** Reads all processes of a text. Returns none if one is unreadable, because the death of the others would prove nothing. */

@@ -77,7 +77,8 @@ public final class PostgresLocks implements Locks {
                 builder.keepsLedger,
                 builder.schema,
                 builder.synchronousHeartbeats,
-                builder.quietHeartbeats);
+                builder.quietHeartbeats,
+                builder.stopsOnOutage);
         this.time = builder.time;
         this.session = new PostgresSession(
                 connector,
@@ -249,6 +250,7 @@ public final class PostgresLocks implements Locks {
         private String jobRecordsHint = "Call jobRecords() on the builder of PostgresLocks.";
         private boolean synchronousHeartbeats;
         private boolean quietHeartbeats;
+        private boolean stopsOnOutage;
         private Time time = Time.system();
         private Listen listen = Listen.OFF;
         private @Nullable String application;
@@ -422,6 +424,16 @@ public final class PostgresLocks implements Locks {
             return this;
         }
 
+        /**
+         * Stops all children as soon as this node's session ends. By default they go on while the node takes their keys back, so
+         * an outage of up to 0.3 leases stops nothing. Children of numeric keys always stop at once. Other nodes need not have
+         * this setting.
+         */
+        public Builder stopOnOutage() {
+            stopsOnOutage = true;
+            return this;
+        }
+
         /** Sets the clocks. The default is the system's. */
         public Builder time(Time clocks) {
             time = Objects.requireNonNull(clocks, "time");
@@ -476,7 +488,7 @@ public final class PostgresLocks implements Locks {
          */
         public Builder guardedBy(Supplier<@Nullable Announcement> guard) {
             Objects.requireNonNull(guard, "guard");
-            return listen(Listen.OFF.guardedBy(() -> {
+            return listen(Listen.OFF.guardAlone().guardedBy(() -> {
                 Announcement present = guard.get();
                 return present == null ? null : present.run().hex() + " " + present.at();
             }));

@@ -67,6 +67,10 @@ final class Claims implements Claimant {
         return await(lost, "lost");
     }
 
+    boolean wasLost() {
+        return !lost.isEmpty();
+    }
+
     /** How long it is still to wait, once it is granted. */
     Duration awaitSettle() throws InterruptedException {
         return Duration.ofNanos(awaitGrant().startNotBefore() - locks.time().nanos());

@@ -95,7 +95,11 @@ final class DataSourcesTest {
         })) {
             pool.setJdbcUrl(nodes.server.url().replaceFirst("\\?.*", ""));
             pool.setUsername(simple().getUser());
-            nodes.startFirst(nodes.open(builder(pool).node(dev.highlander.lock.Node.named("d2-again"))), KEY);
+            nodes.startFirst(
+                    nodes.open(builder(pool)
+                            .node(dev.highlander.lock.Node.named("d2-again"))
+                            .stopOnOutage()),
+                    KEY);
             nodes.awaitStart();
             int before = reads.get();
 

@@ -82,7 +82,11 @@ final class HostsTest {
     @Test
     void after_a_promotion_the_child_starts_again_by_way_of_the_same_url_and_tokens_rise() throws Exception {
         nodes.start(
-                nodes.open(nodes.builder("a").lease(Nodes.SHORT_LEASE).url(url(primary.port(), standby.port()))), KEY);
+                nodes.open(nodes.builder("a")
+                        .lease(Nodes.SHORT_LEASE)
+                        .url(url(primary.port(), standby.port()))
+                        .stopOnOutage()),
+                KEY);
         Running first = nodes.awaitStart();
         standby.awaitReplayOf(primary);
         primary.stop(Shutdown.IMMEDIATE);

@@ -90,8 +90,9 @@ public final class Nodes implements AutoCloseable {
         return open(builder(node));
     }
 
+    /** Opens a node with a short lease, whose terms end with its session. */
     PostgresLocks openShort(String node) {
-        return open(builder(node).lease(SHORT_LEASE));
+        return open(builder(node).lease(SHORT_LEASE).stopOnOutage());
     }
 
     /** For a problem that passes by itself: call this before you cause it. */

@@ -59,6 +59,10 @@ final class PostgresLedgerTest {
         return one;
     }
 
+    private PostgresLocks openStopping(String node, Lease lease) {
+        return nodes.open(nodes.builder(node).lease(lease).ledger().stopOnOutage());
+    }
+
     private PostgresLocks open(String node, Lease lease) {
         return nodes.open(nodes.builder(node).lease(lease).ledger());
     }
@@ -124,7 +128,7 @@ final class PostgresLedgerTest {
     @Test
     void a_node_that_comes_after_a_lost_session_waits_for_the_lease_of_that_node() throws Exception {
         openLongAgo();
-        Claims first = claim(open("lost after long", LONG), KEY);
+        Claims first = claim(openStopping("lost after long", LONG), KEY);
         first.awaitStartable();
         nodes.terminate("lost after long");
         first.end();
@@ -138,7 +142,7 @@ final class PostgresLedgerTest {
     @Tag("thorough")
     void and_no_longer() throws Exception {
         openLongAgo();
-        Claims first = claim(open("lost after short", Nodes.LEASE), KEY);
+        Claims first = claim(openStopping("lost after short", Nodes.LEASE), KEY);
         first.awaitStartable();
         nodes.terminate("lost after short");
         first.end();
@@ -280,8 +284,18 @@ final class PostgresLedgerTest {
     void tokens_rise_over_crashes_of_the_server_whether_or_not_rows_are_left() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);
                 Nodes some = new Nodes(server)) {
-            some.start(some.open(some.builder("d10-a").lease(Nodes.SHORT_LEASE).ledger()), KEY);
-            some.start(some.open(some.builder("d10-b").lease(Nodes.SHORT_LEASE).ledger()), KEY);
+            some.start(
+                    some.open(some.builder("d10-a")
+                            .stopOnOutage()
+                            .lease(Nodes.SHORT_LEASE)
+                            .ledger()),
+                    KEY);
+            some.start(
+                    some.open(some.builder("d10-b")
+                            .stopOnOutage()
+                            .lease(Nodes.SHORT_LEASE)
+                            .ledger()),
+                    KEY);
             long last = some.awaitStart().term().token();
             for (int i = 0; i < 4; i++) {
                 server.crash();

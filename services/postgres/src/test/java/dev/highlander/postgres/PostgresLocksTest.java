@@ -166,8 +166,8 @@ final class PostgresLocksTest {
 
     @Test
     @Tag("thorough")
-    void a_lost_connection_stops_every_child_of_the_node_and_contending_resumes_by_itself() throws Exception {
-        PostgresLocks locks = nodes.open("d4");
+    void with_stop_on_outage_a_lost_connection_stops_every_child_and_contending_resumes_by_itself() throws Exception {
+        PostgresLocks locks = nodes.open(nodes.builder("d4").stopOnOutage());
         nodes.startFirst(locks, Key.of("one"));
         nodes.startFirst(locks, Key.of("two"));
         List<Running> before = List.of(nodes.awaitStart(), nodes.awaitStart());
@@ -194,7 +194,7 @@ final class PostgresLocksTest {
     @Tag("thorough")
     void a_child_that_is_slow_to_stop_after_a_loss_is_down_before_another_node_starts_its_own() throws Exception {
         AtomicReference<Boolean> secondWasUp = new AtomicReference<>();
-        PostgresLocks a = nodes.open("d5-a");
+        PostgresLocks a = nodes.open(nodes.builder("d5-a").stopOnOutage());
         nodes.start(a, KEY, () -> {
             // As long as the lease allows, which is less than the other node settles for.
             await().atMost(Nodes.PATIENCE).pollDelay(Duration.ofMillis(200)).until(() -> true);

@@ -40,6 +40,7 @@ class PromisedNotificationsTest {
     private static Map<String, Object> meanings() {
         Map<String, Object> all = new TreeMap<>();
         all.put("ask", new Message.Ask());
+        all.put("back 038e89c2ecadc62d", new Message.Back(TEXT));
         all.put("beat", new Message.Beat());
         all.put("clean 038e89c2ecadc62d 17592186044420", new Message.Clean(TEXT, 17_592_186_044_420L));
         all.put("free ffffffff00000007p", new Message.Free(PAIR));

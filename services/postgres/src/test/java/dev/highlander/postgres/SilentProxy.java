@@ -20,6 +20,7 @@ public final class SilentProxy implements Closeable {
     private final int server;
     private final ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Closeable> open = new CopyOnWriteArrayList<>();
+    private final List<Socket> clients = new CopyOnWriteArrayList<>();
     private final CountDownLatch halved = new CountDownLatch(1);
     private final CountDownLatch rest = new CountDownLatch(1);
     private volatile boolean silent;
@@ -36,6 +37,13 @@ public final class SilentProxy implements Closeable {
 
     public void fallSilent() {
         silent = true;
+    }
+
+    /** Closes the connections of the present clients. The server does not notice. */
+    void dropClients() throws IOException {
+        for (Socket each : clients) {
+            each.close();
+        }
     }
 
     /** Once, of what the server says with that text in it only a part comes, and nothing after it on that connection. */
@@ -74,6 +82,7 @@ public final class SilentProxy implements Closeable {
         while (true) {
             Socket near = door.accept();
             open.add(near);
+            clients.add(near);
             if (silent) {
                 continue;
             }

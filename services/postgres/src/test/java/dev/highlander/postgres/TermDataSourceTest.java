@@ -77,7 +77,8 @@ final class TermDataSourceTest {
     }
 
     private Singleton start(String node, DataSource database) {
-        Highlander highlander = Highlander.with(nodes.open(node)).whenStuck(WhenStuck.REPORT);
+        Highlander highlander =
+                Highlander.with(nodes.open(nodes.builder(node).stopOnOutage())).whenStuck(WhenStuck.REPORT);
         AtomicBoolean again = new AtomicBoolean();
         return highlander.start(KEY, highlander.task("relay", term -> {
             if (again.getAndSet(true)) {

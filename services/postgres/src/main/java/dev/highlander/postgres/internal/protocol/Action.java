@@ -19,6 +19,12 @@ public sealed interface Action {
 
     record Lose(long hold, Loss why) implements Action {}
 
+    /** A hold has lost its session. It keeps its deadline, and no check extends it until {@link Confirm}. */
+    record Interrupt(long hold) implements Action {}
+
+    /** An interrupted hold belongs to this session from now on. */
+    record Confirm(long hold) implements Action {}
+
     /** Extends the trust in all holds of this session, by a check that was sent at {@code sent}. */
     record Trust(Sent sent) implements Action {}
 

@@ -8,8 +8,17 @@ import org.jspecify.annotations.Nullable;
 
 /** An event for {@link PostgresProtocol}. */
 public sealed interface Event {
-    /** A claimant wants a lock. {@code diesWithProcess} is whether its child certainly ends with the announced process. */
-    record Claim(long claim, LockId lock, boolean diesWithProcess) implements Event {}
+    /**
+     * A claimant wants a lock.
+     *
+     * @param diesWithProcess whether its child certainly ends with the announced process
+     * @param takesBack whether its child goes on when the session ends
+     */
+    record Claim(long claim, LockId lock, boolean diesWithProcess, boolean takesBack) implements Event {
+        public Claim(long claim, LockId lock, boolean diesWithProcess) {
+            this(claim, lock, diesWithProcess, false);
+        }
+    }
 
     record Withdraw(long claim) implements Event {}
 
@@ -26,8 +35,11 @@ public sealed interface Event {
     /** A session has passed its admission. {@code ceiling} is the longest lease of its ledger, or null without a ledger. */
     record Connected(int backend, @Nullable Lease ceiling) implements Event {}
 
-    /** The session has ended, and its socket is closed. */
+    /** A session has ended or was refused, and its socket is closed. Holds outlast only {@link Loss#DISCONNECTED}. */
     record Disconnected(Loss why) implements Event {}
+
+    /** The stop of an interrupted hold is due. The runner reports this before any reply that arrives later. */
+    record Overdue(long hold) implements Event {}
 
     /** A notification has arrived from the backend {@code sender}. */
     record Heard(int sender, String payload) implements Event {}

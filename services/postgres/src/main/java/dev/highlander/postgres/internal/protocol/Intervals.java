@@ -45,6 +45,16 @@ public final class Intervals {
         return lease.heartbeat() / 4;
     }
 
+    /** The pause between two attempts to take a key back, in nanoseconds: 200 ms, or a fiftieth of a short lease. */
+    public static long takeBackRetry(Lease lease) {
+        return Math.min(SECOND / 5, lease.nanos() / 50);
+    }
+
+    /** How long a log-in may hang before a node with an interrupted hold begins another, in nanoseconds. */
+    public static long logInsApart(Lease lease) {
+        return Math.max(SECOND / 5, lease.nanos() / 25);
+    }
+
     /** An interval with its jitter; {@code random} is in [0, 1). */
     public static long jittered(long interval, double random) {
         return (long) (interval * (LEAST_JITTER + (MOST_JITTER - LEAST_JITTER) * random));

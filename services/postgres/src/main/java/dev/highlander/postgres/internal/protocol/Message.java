@@ -22,7 +22,7 @@ public sealed interface Message {
             long leaseMillis,
             @Nullable Announcement by,
             boolean beats) implements Message {
-        /** The last word of a term that announces. Earlier versions ignore it. */
+        /** The word of a term that announces. Earlier versions ignore it. */
         static final String BEATS = "beats";
 
         public Run(LockId lock, long token, long leaseMillis) {
@@ -44,6 +44,9 @@ public sealed interface Message {
 
     /** The lock was given back. */
     record Free(LockId lock) implements Message {}
+
+    /** The sender still runs the lock's child, and asks for the lock that it lost with its session. */
+    record Back(LockId lock) implements Message {}
 
     /** Asks which nodes hold keys, and which wait for them. */
     record Who(long nonce) implements Message {}
@@ -67,7 +70,7 @@ public sealed interface Message {
                                             lock,
                                             Long.parseLong(words[2]),
                                             Long.parseLong(words[3]),
-                                            words.length < 6 ? null : AnnouncementFormat.parse(words[4], words[5]),
+                                            processes(words),
                                             promisesBeats(words)));
                 case "clean" ->
                     words.length < 3 ? null : about(words[1], lock -> new Clean(lock, Long.parseLong(words[2])));
@@ -76,11 +79,20 @@ public sealed interface Message {
                 case "ask" -> new Ask();
                 case "say" -> words.length < 2 ? null : new Say(payload.substring("say ".length()));
                 case "free" -> words.length < 2 ? null : about(words[1], Free::new);
+                case "back" -> words.length < 2 ? null : about(words[1], Back::new);
                 default -> null;
             };
         } catch (NumberFormatException e) {
             return null;
         }
+    }
+
+    /** Reads what {@link Request.Run#words} writes. */
+    private static @Nullable Announcement processes(String[] words) {
+        if (words.length > 7 && words[6].contains(",")) {
+            return AnnouncementFormat.parseAsOne(String.join(" ", words[5], words[6], words[7]));
+        }
+        return words.length < 6 ? null : AnnouncementFormat.parse(words[4], words[5]);
     }
 
     /** The word follows the lease, or the two words of a process. */

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * down before the lock was given back. The ledger can prove the same. If the old holder announced its checks, the settle counts
  * from the last one. {@link PostgresRules} has the rules that safety rests on.
  *
+ * <p>A running hold outlasts its session until its stop is due. The next session {@linkplain TakeBack takes its lock back}.
+ *
  * <p>One request is under way at a time. The runner reports {@link Event.Ready}, executes the request, and reports its
  * reply. Only then does it report the notifications that came with the reply, because the reply names the mark to listen
  * for. Any error ends the session.
@@ -62,8 +64,8 @@ public class PostgresProtocol {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** The phases before a term in which no request is under way for the lock. */
-    private static final Set<Phase> BEFORE_TERM = Set.of(Phase.GRANTED, Phase.HEARD, Phase.SETTLING);
+    /** The phases without a term in which no request is under way for the lock. */
+    private static final Set<Phase> WITHOUT_TERM = Set.of(Phase.GRANTED, Phase.HEARD, Phase.SETTLING, Phase.FORFEITED);
 
     /** This node's claims for one lock, in the order in which they are served, and the current hold, if any. */
     private static final class Contest {
@@ -104,8 +106,12 @@ public class PostgresProtocol {
     private final OwnBeats ownBeats = new OwnBeats();
     private final HeardBeats heardBeats = new HeardBeats();
     private final TrySchedule tries;
+    private final TakeBack takeBack;
 
     private final Set<Long> lasting = new HashSet<>();
+    /** The claims whose children stop when the session ends. */
+    private final Set<Long> stopping = new HashSet<>();
+
     private final Set<RunId> certified = new HashSet<>();
     private @Nullable Supplier<@Nullable Announcement> announcement;
     private boolean asks;
@@ -147,6 +153,7 @@ public class PostgresProtocol {
         this.lease = lease;
         this.tenures = new Tenures(leaseLock);
         this.tries = new TrySchedule(lease, random);
+        this.takeBack = new TakeBack(lease, tenures);
     }
 
     /**
@@ -166,7 +173,7 @@ public class PostgresProtocol {
     public List<Action> on(Event event, long now) {
         actions = new ArrayList<>();
         if (event instanceof Event.Claim claim) {
-            claim(claim.claim(), claim.lock(), claim.diesWithProcess());
+            claim(claim.claim(), claim.lock(), claim.diesWithProcess(), claim.takesBack());
         } else if (event instanceof Event.Withdraw withdraw) {
             withdraw(withdraw.claim());
         } else if (event instanceof Event.Release release) {
@@ -176,8 +183,16 @@ public class PostgresProtocol {
         } else if (event instanceof Event.Connected session) {
             connected(session.backend(), session.ceiling(), now);
         } else if (event instanceof Event.Disconnected end) {
+            if (connected) {
+                takeBack.sessionEnded(backend, now);
+            }
             disconnected(end.why());
             watchRunners();
+        } else if (event instanceof Event.Overdue overdue) {
+            Tenure held = tenures.get(overdue.hold());
+            if (held != null && tenures.isInterrupted(held)) {
+                lose(held, Loss.EXPIRED);
+            }
         } else if (event instanceof Event.Heard heard) {
             heard(heard.sender(), heard.payload(), now);
         } else if (event instanceof Event.Replied replied) {
@@ -198,11 +213,14 @@ public class PostgresProtocol {
 
     // Claims and holds.
 
-    private void claim(long claim, LockId lock, boolean diesWithProcess) {
+    private void claim(long claim, LockId lock, boolean diesWithProcess, boolean takesBack) {
         if (closing) {
             return;
         }
-        Long id = claim; // boxed once for all three collections
+        Long id = claim; // boxed once for all collections
+        if (!takesBack) {
+            stopping.add(id);
+        }
         if (!diesWithProcess) {
             lasting.add(id);
         }
@@ -215,6 +233,7 @@ public class PostgresProtocol {
     private void withdraw(long claim) {
         LockId lock = claims.remove(claim);
         lasting.remove(claim);
+        stopping.remove(claim);
         if (lock == null) {
             return;
         }
@@ -236,9 +255,29 @@ public class PostgresProtocol {
 
     private void giveUp(Tenure held) {
         tenures.giveUp(held);
-        if (held.phase() == Phase.GONE) {
+        if (!held.phase().hasLock()) {
             remove(held);
         }
+    }
+
+    /** Ends one hold, and leaves the session alone. */
+    private void lose(Tenure held, Loss why) {
+        tenures.become(held, held.phase().hasLock() ? Phase.FORFEITED : Phase.GONE);
+        actions.add(new Action.Lose(held.id, why));
+    }
+
+    /** The holds that have lost a session, and that no check has confirmed since. */
+    public List<Long> interrupted() {
+        List<Long> holds = new ArrayList<>();
+        for (Tenure held : tenures.interrupted()) {
+            holds.add(held.id);
+        }
+        return holds;
+    }
+
+    public boolean isInterrupted(LockId lock) {
+        Tenure held = tenure(lock);
+        return held != null && tenures.isInterrupted(held);
     }
 
     private void close() {
@@ -253,7 +292,7 @@ public class PostgresProtocol {
     /** Whether this session waits for the lock, holds it or runs its child. The lock must be wanted or held here. */
     public Standing standing(LockId lock) {
         Phase phase = phase(lock);
-        if (phase == null || phase == Phase.GONE) {
+        if (phase == null || !phase.hasLock()) {
             return Standing.WAITING;
         }
         return phase == Phase.STARTABLE ? Standing.RUNNING : Standing.HOLDING;
@@ -261,8 +300,13 @@ public class PostgresProtocol {
 
     /** The phase of a lock that is held here, otherwise null. */
     public @Nullable Phase phase(LockId lock) {
+        Tenure held = tenure(lock);
+        return held == null ? null : held.phase();
+    }
+
+    private @Nullable Tenure tenure(LockId lock) {
         Contest contest = contests.get(lock);
-        return contest == null || contest.held == null ? null : contest.held.phase();
+        return contest == null ? null : contest.held;
     }
 
     public int count(Phase phase) {
@@ -311,25 +355,34 @@ public class PostgresProtocol {
 
     /** The session has ended. Its socket is closed, or is about to be. */
     private void disconnected(Loss why) {
-        if (!connected) {
-            return;
-        }
-        connected = false;
-        if (!rules.evidenceOutlivesSession()) {
+        if (connected && !rules.evidenceOutlivesSession()) {
             lastHeard.forget();
             heardBeats.forget();
         }
+        connected = false;
         unused.forget();
         tries.noneSoon();
         for (Tenure held : tenures.all()) {
-            if (held.phase() == Phase.GONE) {
-                continue;
-            }
-            tenures.become(held, Phase.GONE);
+            boolean runs = held.phase() == Phase.STARTABLE || tenures.isInterrupted(held);
             if (!held.told || held.isGivenUp()) {
                 remove(held);
+            } else if (runs && held.takesBack && why == Loss.DISCONNECTED) {
+                tenures.become(held, Phase.INTERRUPTED);
+                actions.add(new Action.Interrupt(held.id));
             } else {
-                actions.add(new Action.Lose(held.id, why));
+                if (held.phase() != Phase.FORFEITED && held.phase() != Phase.GONE) {
+                    actions.add(new Action.Lose(held.id, why));
+                }
+                tenures.become(held, Phase.GONE);
+            }
+        }
+        loseUnguarded();
+    }
+
+    private void loseUnguarded() {
+        for (Tenure held : tenures.interrupted()) {
+            if (announcement != null && !rules.isStillGuarded(held.by, announcement.get())) {
+                lose(held, Loss.DISCONNECTED);
             }
         }
     }
@@ -355,6 +408,7 @@ public class PostgresProtocol {
                     latestToken = Math.max(latestToken, run.token());
                 }
                 tries.notSoon(run.lock());
+                tries.stopLeaving(run.lock());
             }
         } else if (message instanceof Message.Clean clean) {
             remember(clean.lock(), new Said(true, sender, clean.token(), null, null));
@@ -366,14 +420,42 @@ public class PostgresProtocol {
             heardBeats.quiet(sender);
         } else if (message instanceof Message.Ask && sender != backend) {
             repeatRuns();
+        } else if (message instanceof Message.Back back && sender != backend) {
+            makeWay(back.lock(), now);
         } else if (message instanceof Message.Free free) {
-            if (contests.containsKey(free.lock())) {
+            if (phase(free.lock()) == Phase.INTERRUPTED) {
+                takeBack.freed(now);
+            } else if (contests.containsKey(free.lock())) {
                 tries.freed(free.lock(), now);
             }
         }
     }
 
+    /** Rule 11: leaves a lock to the holder whose child still runs. If a later term runs here, its {@code run} stops that holder. */
+    private void makeWay(LockId lock, long now) {
+        if (!contests.containsKey(lock) || isInterrupted(lock)) {
+            return;
+        }
+        tries.leave(lock, now);
+        Tenure held = tenure(lock);
+        if (held == null || held.isGivenUp()) {
+            return;
+        }
+        if (!held.told) {
+            giveUp(held);
+        } else if (held.phase() == Phase.SETTLING) {
+            lose(held, Loss.REVOKED);
+        } else if (held.phase() == Phase.STARTABLE) {
+            held.repeats = true;
+            repeats = true;
+        }
+    }
+
     private void remember(LockId lock, Said what) {
+        Tenure held = tenure(lock);
+        if (held != null && tenures.isInterrupted(held) && what.token() > held.token) {
+            lose(held, Loss.REVOKED);
+        }
         if (rules.replaces(lastHeard.of(lock), what)) {
             Contest contest = contests.get(lock);
             lastHeard.remember(contest == null ? lock : contest.lock, what, contest != null);
@@ -403,11 +485,11 @@ public class PostgresProtocol {
 
     /** The keys of a run that has hung up may become free at any moment, so they are tried often for a while. */
     private void hungUp(RunId run, long now) {
-        tries.soon(
-                contests.keySet().stream()
-                        .filter(lock -> run.equals(lastProcess(lock)))
-                        .toList(),
-                now);
+        List<LockId> locks = contests.keySet().stream()
+                .filter(lock -> run.equals(lastProcess(lock)))
+                .toList();
+        locks.forEach(tries::stopLeaving);
+        tries.soon(locks, now);
     }
 
     /** The process named in the lock's last message, if that is a {@code run} that names one. Otherwise null. */
@@ -420,6 +502,10 @@ public class PostgresProtocol {
     private void marked(long now) {
         markDue = 0;
         for (Tenure held : tenures.in(Phase.GRANTED)) {
+            if (tenures.isInterrupted(held)) {
+                tenures.become(held, keepsLedger ? Phase.HEARD : Phase.BEGUN);
+                continue;
+            }
             held.after = lastHeard.lastProcess(held.lock);
             held.previous = rules.previous(lastHeard.of(held.lock));
             held.settlesFrom = rules.settlesFrom(lastHeard.of(held.lock), held.settlesFrom);
@@ -434,10 +520,16 @@ public class PostgresProtocol {
 
     private void read(LedgerView ledger, long now) {
         for (Tenure held : tenures.in(Phase.READING)) {
-            if (held.previous == 0) {
-                held.previous = rules.previous(ledger, held.lock);
+            if (!tenures.isInterrupted(held)) {
+                if (held.previous == 0) {
+                    held.previous = rules.previous(ledger, held.lock);
+                }
+                settle(held, rules.leaseLeft(ledger, held.lock, lease), now);
+            } else if (rules.keepsTerm(ledger.last().get(held.lock), held.token)) {
+                tenures.become(held, Phase.BEGUN);
+            } else {
+                lose(held, Loss.REVOKED);
             }
-            settle(held, rules.leaseLeft(ledger, held.lock, lease), now);
         }
     }
 
@@ -467,6 +559,7 @@ public class PostgresProtocol {
             distrust(ProtocolProblems.deaf());
             return null;
         }
+        loseUnguarded();
         boolean due = now >= beatAt;
         Request other = due && !(othersFirst && nothingRuns()) ? null : nextOther(now);
         othersFirst = false;
@@ -491,7 +584,7 @@ public class PostgresProtocol {
             }
             return new Request.Clean(termsOf(clean));
         }
-        List<Tenure> unlock = tenures.givenUp(batch, held -> BEFORE_TERM.contains(held.phase()));
+        List<Tenure> unlock = tenures.givenUp(batch, held -> WITHOUT_TERM.contains(held.phase()));
         if (!unlock.isEmpty()) {
             unlock.forEach(held -> tenures.become(held, Phase.UNLOCKING));
             return new Request.Unlock(locksOf(unlock));
@@ -501,7 +594,7 @@ public class PostgresProtocol {
         }
         Collection<Tenure> begun = tenures.view(Phase.BEGUN);
         if (!begun.isEmpty()) {
-            return run(begun.iterator().next().lasts);
+            return run(begun.iterator().next());
         }
         if (asks) {
             asks = false;
@@ -515,6 +608,10 @@ public class PostgresProtocol {
         if (!unread.isEmpty()) {
             unread.forEach(held -> tenures.become(held, Phase.READING));
             return new Request.Read(locksOf(unread));
+        }
+        Request again = markDue > 0 ? null : takeBack.next(batch, now);
+        if (again != null) {
+            return again;
         }
         List<Tenure> begin = tenures.in(Phase.SETTLING, batch, held -> !held.isGivenUp() && now >= held.startNotBefore);
         if (!begin.isEmpty()) {
@@ -539,18 +636,20 @@ public class PostgresProtocol {
     }
 
     /**
-     * Announces the children that may outlive this process if {@code last} is true, and all other children if it is false. A
-     * child that may outlive this process is announced without a process, because the process's death would not prove that
-     * the child is dead.
+     * Announces {@code first}, and all terms that name the same process. A child that may outlive this process is announced
+     * without a process, because the process's death would not prove that the child is dead. An interrupted hold names the same
+     * process as before.
      */
-    private Request run(boolean last) {
-        Announcement by = announcement == null || last ? null : announcement.get();
-        List<Tenure> alike = tenures.in(Phase.BEGUN, Integer.MAX_VALUE, held -> held.lasts == last);
-        alike.forEach(held -> {
-            held.by = by;
-            tenures.become(held, Phase.ANNOUNCING);
-        });
-        return new Request.Run(termsOf(alike), by, ownBeats.run());
+    private Request run(Tenure first) {
+        Announcement present = announcement == null ? null : announcement.get();
+        for (Tenure held : tenures.view(Phase.BEGUN)) {
+            if (!held.lasts && !tenures.isInterrupted(held)) {
+                held.by = present;
+            }
+        }
+        List<Tenure> alike = tenures.in(Phase.BEGUN, Integer.MAX_VALUE, held -> Objects.equals(held.by, first.by));
+        alike.forEach(held -> tenures.become(held, Phase.ANNOUNCING));
+        return new Request.Run(termsOf(alike), first.by, ownBeats.run());
     }
 
     /** Makes running terms send {@code run} again, if it promises announced checks or names the present process. */
@@ -602,7 +701,7 @@ public class PostgresProtocol {
         if (markDue > 0) {
             wake = Math.min(wake, markBy + 1);
         } else if (!contests.isEmpty()) {
-            wake = Math.min(wake, tries.wakeAt());
+            wake = Math.min(wake, Math.min(tries.wakeAt(), takeBack.wakeAt()));
         }
         for (Tenure held : tenures.view(Phase.SETTLING)) {
             wake = Math.min(wake, held.startNotBefore);
@@ -632,10 +731,13 @@ public class PostgresProtocol {
             began(begin, began);
         } else if (request instanceof Request.Begin && reply instanceof Reply.HeldElsewhere elsewhere) {
             postpone(elsewhere.locks(), now);
-        } else if (request instanceof Request.Ask && reply instanceof Reply.Checked) {
-            // The running nodes answer by notifications.
+        } else if (request instanceof Request.Run && reply instanceof Reply.HeldElsewhere elsewhere) {
+            loseAnnouncing(elsewhere.locks());
+        } else if ((request instanceof Request.Ask || request instanceof Request.Back)
+                && reply instanceof Reply.Checked) {
+            // The other nodes answer by notifications.
         } else if (request instanceof Request.Run run && reply instanceof Reply.Did did) {
-            ran(run, did);
+            ran(run, did, now);
         } else if (request instanceof Request.Clean clean && reply instanceof Reply.Did did) {
             expect(clean.locks(), did.locks());
             unlocked(clean.locks());
@@ -672,6 +774,12 @@ public class PostgresProtocol {
 
     private void beat(Request.Beat beat, Reply.Checked checked, Sent sent, long now) {
         if (rules.confirms(checked)) {
+            for (Tenure held : tenures.interrupted()) {
+                if (rules.isConfirmedBy(held.phase())) {
+                    tenures.confirm(held);
+                    actions.add(new Action.Confirm(held.id));
+                }
+            }
             actions.add(new Action.Trust(rules.trustedFrom(sent, now)));
             beatAt = sent.at() + (tenures.isEmpty() ? Intervals.idleHeartbeat(lease) : lease.heartbeat());
             othersFirst = now >= beatAt;
@@ -691,6 +799,11 @@ public class PostgresProtocol {
         }
         for (LockId lock : got.locks()) {
             Contest contest = contest(lock);
+            Tenure earlier = contest.held;
+            if (earlier != null && !earlier.phase().hasLock()) {
+                tenures.become(earlier, tenures.isInterrupted(earlier) ? Phase.GRANTED : Phase.FORFEITED);
+                continue;
+            }
             boolean wanted = !contest.claims.isEmpty();
             long claim = wanted ? contest.claims.get(0) : -1;
             Tenure held = new Tenure(
@@ -700,6 +813,7 @@ public class PostgresProtocol {
                     rules.trustedFrom(sent, now),
                     rules.settlesFrom(sent, now),
                     lasting.contains(claim));
+            held.takesBack = !stopping.contains(claim);
             contest.held = held;
             tenures.add(held);
             if (!wanted) {
@@ -738,11 +852,23 @@ public class PostgresProtocol {
         }
     }
 
-    private void ran(Request.Run run, Reply.Did did) {
+    /** Another lock service has taken the keys of {@code locks} during an outage. The other terms send {@code run} again. */
+    private void loseAnnouncing(Set<LockId> locks) {
+        for (Tenure held : tenures.in(Phase.ANNOUNCING)) {
+            tenures.become(held, Phase.BEGUN);
+            if (locks.contains(held.lock)) {
+                lose(held, Loss.CONFLICT);
+            }
+        }
+    }
+
+    private void ran(Request.Run run, Reply.Did did, long now) {
         expect(run.locks(), did.locks());
         for (Tenure held : tenures.in(Phase.ANNOUNCING)) {
             tenures.become(held, Phase.STARTABLE);
-            if (!held.isGivenUp()) {
+            if (tenures.isInterrupted(held)) {
+                beatAt = now;
+            } else if (!held.isGivenUp()) {
                 held.isUsed = true;
                 actions.add(new Action.Start(held.id, held.token));
             }

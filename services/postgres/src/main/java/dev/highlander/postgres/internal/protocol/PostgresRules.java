@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.LedgerTerm.Outcome;
@@ -137,5 +138,20 @@ public class PostgresRules {
     long settlesFrom(@Nullable Said last, long granted) {
         HeardBeats.Series beats = last == null ? null : last.beats();
         return beats == null || beats.isOver ? granted : Math.min(granted, beats.heardAt);
+    }
+
+    /** Rule 11: a key is taken back only if the ledger's last row is that of its term, without an end. */
+    boolean keepsTerm(@Nullable LedgerRow last, long token) {
+        return last != null && last.token() == token && last.end() == Outcome.HELD;
+    }
+
+    /** Rule 11: a check extends an interrupted hold only if it was sent after the reply to the second {@code run}. */
+    boolean isConfirmedBy(Phase atCheck) {
+        return atCheck == Phase.STARTABLE;
+    }
+
+    /** Rule 11: an interrupted hold ends with the guard that it has named, because standbys may start on that guard's death. */
+    boolean isStillGuarded(@Nullable Announcement named, @Nullable Announcement present) {
+        return named == null || named.equals(present);
     }
 }

@@ -16,7 +16,7 @@ public sealed interface Reply {
     /** Answers a begin with the token of each lock that this session holds. */
     record Began(Map<LockId, Long> tokens) implements Reply {}
 
-    /** Answers a begin: no term has begun, because another lock service holds the keys of these locks. */
+    /** Answers a begin, or the run of an interrupted hold: nothing was done, because another lock service holds the keys of these locks. */
     record HeldElsewhere(Set<LockId> locks) implements Reply {}
 
     /** Answers a run, a clean or an unlock with the locks for which it was done. */
@@ -32,7 +32,7 @@ public sealed interface Reply {
     record NotNow() implements Reply {}
 
     /**
-     * Answers a beat, an ask or an open with whether all is well. A read on a server in recovery gets it too.
+     * Answers a beat, an ask, a back or an open with whether all is well. A read on a server in recovery gets it too.
      *
      * @param hasRoom whether a beat has found the namespace small enough, and the server empty enough, for announced checks
      */

@@ -16,6 +16,9 @@ public sealed interface Request {
     /** Tries locks that this session does not hold. If any is granted, it sends {@code mark} with a new number. */
     record Try(List<LockId> locks) implements Request {}
 
+    /** Sends {@code back} for each lock, and ends this node's sessions on the {@code former} backends if they have one. */
+    record Back(List<LockId> locks, List<Integer> former) implements Request {}
+
     /** Reads the ledger's rows of locks that this session holds. */
     record Read(List<LockId> locks) implements Request {}
 
@@ -38,9 +41,15 @@ public sealed interface Request {
             return locksOf(terms);
         }
 
-        /** The words of the message after the token. */
+        /**
+         * The words of the message after the token. Two processes come last, where versions up to 0.3.0 do not read them. Those
+         * versions would take the death of the first for the end of the child.
+         */
         public String words(Lease lease) {
             StringBuilder words = new StringBuilder().append(lease.length().toMillis());
+            if (by != null && by.guarded() != null) {
+                return words + " " + (beats ? Message.Run.BEATS : "-") + " " + AnnouncementFormat.wire(by);
+            }
             if (by != null) {
                 words.append(' ').append(AnnouncementFormat.wire(by));
             }

@@ -43,6 +43,8 @@ final class Tenures {
         boolean isUsed;
         /** Whether the term is to send {@code run} again. */
         boolean repeats;
+        /** Whether the child goes on when the session ends. */
+        boolean takesBack;
 
         private Phase phase = Phase.GRANTED;
         private boolean givenUp;
@@ -69,6 +71,7 @@ final class Tenures {
     private final Map<Long, Tenure> tenures = new LinkedHashMap<>();
     private final Map<Phase, Set<Tenure>> byPhase = new EnumMap<>(Phase.class);
     private final Set<Tenure> givenUp = new LinkedHashSet<>();
+    private final Set<Tenure> interrupted = new LinkedHashSet<>();
     private @Nullable String digest;
 
     /** Every session holds {@code leaseLock}, so the digest includes it. */
@@ -86,19 +89,40 @@ final class Tenures {
         tenures.remove(held.id);
         byPhase(held.phase()).remove(held);
         givenUp.remove(held);
+        interrupted.remove(held);
         digest = null;
     }
 
     void become(Tenure held, Phase next) {
         byPhase(held.phase()).remove(held);
+        digest = next.hasLock() == held.phase.hasLock() ? digest : null;
         held.phase = next;
         byPhase(next).add(held);
-        digest = next == Phase.GONE ? null : digest;
+        if (next == Phase.INTERRUPTED) {
+            interrupted.add(held);
+        } else if (next == Phase.FORFEITED || next == Phase.GONE) {
+            interrupted.remove(held);
+        }
+    }
+
+    /** Whether the hold has lost a session, and no check has confirmed it since. It may have its lock again. */
+    boolean isInterrupted(Tenure held) {
+        return interrupted.contains(held);
+    }
+
+    /** Returns a copy. */
+    List<Tenure> interrupted() {
+        return List.copyOf(interrupted);
+    }
+
+    void confirm(Tenure held) {
+        interrupted.remove(held);
     }
 
     void giveUp(Tenure held) {
         held.givenUp = true;
         givenUp.add(held);
+        interrupted.remove(held);
     }
 
     @Nullable
@@ -163,7 +187,7 @@ final class Tenures {
             List<LockId> expected = new ArrayList<>(tenures.size() + 1);
             expected.add(leaseLock);
             for (Tenure held : tenures.values()) {
-                if (held.phase() != Phase.GONE) {
+                if (held.phase().hasLock()) {
                     expected.add(held.lock);
                 }
             }

@@ -3,8 +3,10 @@ package dev.highlander.postgres.internal.protocol;
 import dev.highlander.lock.Lease;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
@@ -28,6 +30,8 @@ final class TrySchedule {
     private long nextLook;
     /** Whether all locks in {@code freedSoon} were queued for a try since the last {@code look}. */
     private boolean triedAll;
+    /** The time until which each lock is left to a holder that takes it back, the earliest first. */
+    private final Map<LockId, Long> leftUntil = new LinkedHashMap<>();
 
     /** {@code random} gives numbers in [0, 1). */
     TrySchedule(Lease lease, DoubleSupplier random) {
@@ -68,6 +72,22 @@ final class TrySchedule {
         }
     }
 
+    /** Leaves a lock alone for one poll. */
+    void leave(LockId lock, long now) {
+        leftUntil.remove(lock);
+        leftUntil.put(lock, now + Intervals.poll(lease));
+    }
+
+    void stopLeaving(LockId lock) {
+        leftUntil.remove(lock);
+    }
+
+    private long firstLeftUntil() {
+        return leftUntil.isEmpty()
+                ? Long.MAX_VALUE
+                : leftUntil.values().iterator().next();
+    }
+
     void notSoon(LockId lock) {
         freedSoon.remove(lock);
     }
@@ -98,6 +118,11 @@ final class TrySchedule {
             tryNow.addAll(wanted);
             pollAt = now + pollInterval(wanted.size());
         }
+        while (now >= firstLeftUntil()) {
+            LockId lock = leftUntil.keySet().iterator().next();
+            stopLeaving(lock);
+            tryNow.add(lock);
+        }
         if (now >= lookAt) {
             look(isOpen, now);
         }
@@ -105,7 +130,7 @@ final class TrySchedule {
         for (var all = tryNow.iterator(); all.hasNext() && locks.size() < most; ) {
             LockId lock = all.next();
             all.remove();
-            if (isOpen.test(lock)) {
+            if (isOpen.test(lock) && !leftUntil.containsKey(lock)) {
                 locks.add(lock);
             }
         }
@@ -135,6 +160,6 @@ final class TrySchedule {
 
     /** The time of the next try if nothing happens before. */
     long wakeAt() {
-        return Math.min(pollAt, lookAt);
+        return Math.min(Math.min(pollAt, lookAt), firstLeftUntil());
     }
 }

@@ -73,6 +73,10 @@ public final class Conversation {
     private Runnable settlesAfterFailure = () -> {};
     private @Nullable Set<Announcement> runners;
     private Trust trust;
+    /** The trust in each hold that this session has taken back. The other holds share the session's {@code trust}. */
+    private final Map<Long, Trust> takenBack = new HashMap<>();
+
+    private boolean stopsOnOutage;
     private final Queue<Long> questions = new ArrayDeque<>();
     private ObjIntConsumer<String> texts = (text, sender) -> {};
     private Consumer<String> say = text -> {};
@@ -97,6 +101,11 @@ public final class Conversation {
         this.claimants = new Claimants(inbox, Runnable::run, this::withdrawn, this::released);
         this.confirmed = confirmed;
         this.trust = new Trust(lease, time);
+    }
+
+    /** Makes every hold end with its session. Call this before the first claim. */
+    public void stopOnOutage() {
+        stopsOnOutage = true;
     }
 
     void whenSettlingAfterFailure(Runnable listener) {
@@ -126,7 +135,8 @@ public final class Conversation {
     private void claimed(long claim, Key key, LockId lock, boolean dies) {
         claims.put(claim, new Claimed(key, lock));
         namedKeys = null;
-        on(new Event.Claim(claim, lock, dies));
+        // Other programs may use a numeric key, and they take it without a settle.
+        on(new Event.Claim(claim, lock, dies, !stopsOnOutage && key instanceof Key.Named));
         if (applications != null) {
             applications.keysChanged();
         }
@@ -141,6 +151,7 @@ public final class Conversation {
     /** {@code ending} says how the term ended, for the ledger. */
     private void released(String ending, long hold) {
         Granted about = grantsByHold.remove(hold);
+        takenBack.remove(hold);
         if (about != null && keysByLock.containsKey(about.lock)) {
             endings.put(about.lock, ending);
         }
@@ -153,7 +164,30 @@ public final class Conversation {
     }
 
     boolean runsKeys() {
-        return protocol.count(Phase.STARTABLE) > 0;
+        return protocol.count(Phase.STARTABLE) > 0 || !protocol.interrupted().isEmpty();
+    }
+
+    /** Whether an interrupted hold can still be taken back. */
+    public boolean takesBack() {
+        reportOverdue();
+        return !protocol.interrupted().isEmpty();
+    }
+
+    /** Rule 11: a key must be back before its stop begins. Only the hold knows that time, because a suspend moves it. */
+    private void reportOverdue() {
+        for (long hold : protocol.interrupted()) {
+            Trust left = claimants.trust(hold);
+            if (left == null || left.deadBy() - lease.stopBudget() - lease.margin() <= time.nanos()) {
+                on(new Event.Overdue(hold));
+            }
+        }
+    }
+
+    /** The locks of a request whose holds are interrupted. */
+    List<LockId> interruptedOf(Request request) {
+        return protocol.interrupted().isEmpty()
+                ? List.of()
+                : request.locks().stream().filter(protocol::isInterrupted).toList();
     }
 
     /** The number of granted locks whose terms have yet to start. */
@@ -230,6 +264,7 @@ public final class Conversation {
 
     /** {@code ledger} is null for a session without a ledger. */
     public void connected(int backend, @Nullable LedgerAccess ledger) {
+        takenBack.clear();
         trust = new Trust(lease, time);
         on(new Event.Connected(backend, ledger == null ? null : ledger.ceiling()));
         if (applications != null && !claims.isEmpty()) {
@@ -237,15 +272,17 @@ public final class Conversation {
         }
     }
 
-    /** Notifies all claimants that their holds are lost. Call this after the socket is closed. */
+    /** Interrupts or ends all holds. Call this after the socket is closed. */
     public void disconnected(Loss why) {
         on(new Event.Disconnected(why));
         try {
             carryOut();
+            reportOverdue(); // not sooner, because a pending action may extend the trust
+            carryOut();
         } catch (RefusedException e) {
             // The exception only asks to close the socket, which is closed already.
         }
-        keysByLock.clear();
+        keysByLock.keySet().removeIf(lock -> !protocol.isInterrupted(lock));
         refused.clear();
         endings.clear();
     }
@@ -257,6 +294,7 @@ public final class Conversation {
      */
     public @Nullable Request next() throws RefusedException {
         carryOut();
+        reportOverdue();
         on(new Event.Ready());
         return carryOut();
     }
@@ -336,6 +374,7 @@ public final class Conversation {
      * @param came the notifications that had come by the time of the reply
      */
     public void replied(Request request, Reply reply, Sent sent, List<SessionConnection.Notification> came) {
+        reportOverdue();
         on(new Event.Replied(request, reply, sent));
         heard(came);
         if (reply instanceof Reply.Got got) {
@@ -379,8 +418,14 @@ public final class Conversation {
                 say.accept(text.text());
             } else if (action instanceof Action.Lose lost) {
                 claimants.lost(lost.hold(), lost.why());
+            } else if (action instanceof Action.Interrupt interrupt) {
+                claimants.interrupted(interrupt.hold());
+            } else if (action instanceof Action.Confirm confirm) {
+                takenBack.computeIfAbsent(confirm.hold(), claimants::trust);
+                claimants.confirmed(confirm.hold());
             } else if (action instanceof Action.Trust check) {
                 trust.extend(check.sent());
+                takenBack.values().forEach(own -> own.extend(check.sent()));
                 confirmed.run();
             } else if (action instanceof Action.Distrust distrusted) {
                 distrust = distrusted.why();

@@ -193,6 +193,9 @@ final class LockRequests {
                     ? spareTokens(locks)
                     : connection.tokens(connection.prepare(begin, locks), locks);
         }
+        if (request instanceof Request.Back back) {
+            return askBack(back);
+        }
         if (request instanceof Request.Ask) {
             return check(connection.prepare(Sql.ASK, channel));
         }
@@ -209,6 +212,24 @@ final class LockRequests {
             return givenBack(connection.places(connection.prepare(Sql.CLEAN, channel, channel, locks, tokens), locks));
         }
         return givenBack(connection.places(connection.prepare(Sql.UNLOCK, channel, locks), locks));
+    }
+
+    /** Sends {@code back} first, so that no standby takes the locks of the session that is then ended. */
+    private Reply askBack(Request.Back back) throws SQLException {
+        connection.say(back.locks().stream().map(lock -> "back " + lock.wire()).toList());
+        try {
+            String former = Query.array(back.former(), Integer::longValue);
+            connection
+                    .prepare(Sql.END_FORMER, former, back.locks())
+                    .executeQuery()
+                    .close();
+        } catch (SQLException e) {
+            if (Problems.isOfConnection(e)) {
+                throw e;
+            }
+            connection.warn(Problems.formerSessionStays(e));
+        }
+        return new Reply.Checked(true);
     }
 
     /**

@@ -18,7 +18,6 @@ import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.LockId;
-import dev.highlander.postgres.internal.protocol.LogInLimit;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.protocol.Request;
@@ -77,7 +76,7 @@ public final class PostgresSession implements Runnable {
     private final boolean listens;
     private final @Nullable Applications applications;
     private final JdbcNeighbours neighbours;
-    private final LogInLimit logInLimit;
+    private final LogIns logIns;
     private final Obstacle obstacle = new Obstacle();
     private final Thread thread;
     private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
@@ -142,14 +141,11 @@ public final class PostgresSession implements Runnable {
         this.longestLease = lease;
         this.node = settings.node();
         this.time = time;
-        this.logInLimit = new LogInLimit(lease);
+        this.logIns = new LogIns(connector, settings, time);
         PostgresProtocol protocol = new PostgresProtocol(
                 lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
         this.listens = listen.isOn();
-        // The guard is announced alone. If only the guard is killed, the session keeps the lock until the command is
-        // dead.
-        this.lifelines =
-                Lifelines.open(listen.guardAlone(), node, lease, time, conditions, messages, this::post, new Deaths());
+        this.lifelines = Lifelines.open(listen, node, lease, time, conditions, messages, this::post, new Deaths());
         if (listens) {
             protocol.announcing(this::announcement);
         }
@@ -157,6 +153,9 @@ public final class PostgresSession implements Runnable {
             protocol.announcingBeats();
         }
         this.conversation = new Conversation(lease, time, protocol, this::post, this::confirmed);
+        if (settings.stopsOnOutage()) {
+            conversation.stopOnOutage();
+        }
         conversation.whenSettlingAfterFailure(lifelines::settles);
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
         this.nodeNotes = new NodeNotes(settings, time, notes::read);
@@ -201,10 +200,10 @@ public final class PostgresSession implements Runnable {
 
     private @Nullable Announcement announcement() {
         String text = lifelines.announcement();
-        return text == null ? null : AnnouncementFormat.parseAll(text).get(0);
+        return text == null ? null : AnnouncementFormat.parseAsOne(text);
     }
 
-    /** On Postgres each announcement has one process. */
+    /** The protocol knows an announcement by its first process. */
     private final class Deaths implements Lifelines.Watcher {
         @Override
         public void dead(String announcement) {
@@ -392,21 +391,12 @@ public final class PostgresSession implements Runnable {
         }
     }
 
-    private Connector.Link logIn() throws Exception {
-        long began = time.nanos();
-        try {
-            Connector.Link link = connector.connect(logInLimit.millis());
-            logInLimit.succeededAfter((time.nanos() - began) / 1_000_000);
-            return link;
-        } catch (Exception e) {
-            logInLimit.failedAfter((time.nanos() - began) / 1_000_000);
-            throw e;
-        }
-    }
-
     private SessionConnection connect() throws Exception {
-        long timeoutMillis = logInLimit.millis();
-        Connector.Link link = logIn();
+        long timeoutMillis = logIns.limitMillis();
+        Connector.Link link = logIns.urgently(() -> {
+            doInbox();
+            return conversation.takesBack();
+        });
         try {
             link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
             PoolerCheck poolerCheck = new PoolerCheck(link.connection(), connector, timeoutMillis);
@@ -417,7 +407,9 @@ public final class PostgresSession implements Runnable {
                 lifelines.connected(Objects.requireNonNullElse(
                         link.connection().getMetaData().getURL(), ""));
             }
-            made.requests().warmUp();
+            if (!conversation.takesBack()) {
+                made.requests().warmUp();
+            }
             made.requests().readPlaces();
             neighbours.look(made.plain());
             if (admitted.ledger() != null) {
@@ -492,23 +484,26 @@ public final class PostgresSession implements Runnable {
                 present.close();
                 return;
             } else if (!sendTexts(present) && !answerOne(present) && inbox.isEmpty() && !getReady(present)) {
-                conversation.heard(present.await(Math.min(conversation.wakeAt() - time.nanos(), nodeNotes.dueIn())));
+                long notesIn = conversation.takesBack() ? Intervals.takeBackRetry(lease) : nodeNotes.dueIn();
+                conversation.heard(present.await(Math.min(conversation.wakeAt() - time.nanos(), notesIn)));
             }
         }
     }
 
     private void readNotes(SessionConnection present) throws SQLException {
-        if (nodeNotes.readIfDue(present.notes())) {
+        if (!conversation.takesBack() && nodeNotes.readIfDue(present.notes())) {
             showCondition();
         }
     }
 
     private Reply execute(SessionConnection present, Request request) throws SQLException, RefusedException {
-        if (request instanceof Request.Try && nodeNotes.forbidsNewKeys()) {
+        List<LockId> interrupted = conversation.interruptedOf(request);
+        if (request instanceof Request.Try && interrupted.isEmpty() && nodeNotes.forbidsNewKeys()) {
             return new Reply.Got(Set.of(), true, 0); // these locks count as held by another session
         }
-        if (request instanceof Request.Begin) {
-            Set<LockId> elsewhere = neighbours.held(present.plain(), request.locks());
+        if (request instanceof Request.Begin || (request instanceof Request.Run && !interrupted.isEmpty())) {
+            Set<LockId> elsewhere =
+                    neighbours.held(present.plain(), interrupted.isEmpty() ? request.locks() : interrupted);
             if (!elsewhere.isEmpty()) {
                 return new Reply.HeldElsewhere(elsewhere);
             }
@@ -518,7 +513,7 @@ public final class PostgresSession implements Runnable {
             Optional<Problem> met = present.requests().takeObstacle();
             if (met.isPresent()) {
                 obstacle.met(met.get(), time.nanos());
-            } else if (request instanceof Request.Run && conversation.isAnnouncing()) {
+            } else if (request instanceof Request.Run && interrupted.isEmpty() && conversation.isAnnouncing()) {
                 obstacle.overcome();
                 showCondition();
             }
@@ -533,6 +528,9 @@ public final class PostgresSession implements Runnable {
 
     /** Takes one step that makes a later takeover faster. Returns false if there is nothing left to do. */
     private boolean getReady(SessionConnection present) throws SQLException, RefusedException {
+        if (conversation.takesBack()) {
+            return false;
+        }
         OptionalLong last = conversation.tokenToExceed();
         return (last.isPresent() && present.requests().makeToken(last.getAsLong()))
                 || present.requests().warmUpFurther();
@@ -622,7 +620,7 @@ public final class PostgresSession implements Runnable {
         }
         lastProblem = problem;
         outageSince = outageSince.isPresent() ? outageSince : OptionalLong.of(time.nanos());
-        conversation.disconnected(Loss.DISCONNECTED);
+        conversation.disconnected(Problems.endsHolds(problem) ? Loss.REVOKED : Loss.DISCONNECTED);
         watch();
         boolean refused = Problems.isRefusal(problem);
         if (!closing && !problem.code().equals(lastLogged)) {
@@ -630,7 +628,11 @@ public final class PostgresSession implements Runnable {
             LOG.log(System.Logger.Level.WARNING, "node " + node.name() + ": " + problem);
         }
         become(Problems.conditionOf(problem));
-        pause(refused && !Problems.mayPass(problem) ? Intervals.REFUSED_RETRY_NANOS : retry);
+        if (conversation.takesBack()) {
+            pause(last == null ? Intervals.takeBackRetry(lease) : Math.min(retry, Intervals.takeBackRetry(lease)));
+        } else {
+            pause(refused && !Problems.mayPass(problem) ? Intervals.REFUSED_RETRY_NANOS : retry);
+        }
         retry = Math.min(Intervals.LONGEST_RETRY_NANOS, retry * 2);
     }
 

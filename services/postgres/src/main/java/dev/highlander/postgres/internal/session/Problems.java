@@ -196,6 +196,13 @@ public final class Problems {
                 : noConnection("Making or using a connection failed: " + t + ".");
     }
 
+    static Problem formerSessionStays(SQLException e) {
+        return new Problem(
+                "PRIVILEGE",
+                "This node could not end its earlier session, which may still have its keys: " + message(e),
+                "Let its role execute pg_terminate_backend, so that a reset connection stops no child.");
+    }
+
     // Errors of the server and the driver.
 
     /** Finds the problem by the error's SQLSTATE. {@code where} names the server without secrets. */
@@ -434,6 +441,19 @@ public final class Problems {
     /** Whether a refusal may end by itself, for instance when a standby is promoted or a pooler has its server back. */
     static boolean mayPass(Problem problem) {
         return List.of("IN_RECOVERY", "READ_ONLY", "CONNECTION_REFUSED", "TOO_MANY_CONNECTIONS")
+                .contains(problem.code());
+    }
+
+    /** Rule 11: whether another node may start without waiting for this node's lease. No hold outlasts such a problem. */
+    static boolean endsHolds(Problem problem) {
+        return List.of(
+                        "LEASE_DIFFERS",
+                        "LEASE_ABOVE_CEILING",
+                        "LEDGER_KEPT",
+                        "LEDGER_NOT_KEPT",
+                        "LEDGER_MISSING",
+                        "LEDGER_REPLACED",
+                        "LEDGER_EMPTIED")
                 .contains(problem.code());
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     be created
  * @param synchronous whether heartbeats wait for the standbys that the server's commits wait for
  * @param quiet whether heartbeats are never announced
+ * @param stopsOnOutage whether every hold ends with its session
  */
 public record SessionSettings(
         Node node,
@@ -22,7 +23,8 @@ public record SessionSettings(
         boolean keepsLedger,
         @Nullable String schema,
         boolean synchronous,
-        boolean quiet) {
+        boolean quiet,
+        boolean stopsOnOutage) {
     /** A synchronous heartbeat is never announced, because all notifications of the server would wait for its standbys. */
     public boolean announcesBeats() {
         return !quiet && !synchronous;

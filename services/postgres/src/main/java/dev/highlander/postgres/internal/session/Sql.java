@@ -107,6 +107,16 @@ public final class Sql {
             + AT_ONCE + " from unnest(?::int[], ?::int[], ?::int[], ?::bigint[]) with ordinality as k(a, b, s, t, i)"
             + HELD;
 
+    /**
+     * Ends this node's earlier sessions that still have one of the locks. The number of a backend is not enough, because a pooler
+     * may have given that backend to another client.
+     */
+    static final String END_FORMER = "select pg_terminate_backend(a.pid) from pg_stat_activity a"
+            + " where a.pid = any(?::int[]) and a.pid <> pg_backend_pid() and a.datname = current_database()"
+            + " and a.application_name = current_setting('application_name')"
+            + " and a.pid in (select l.pid from pg_locks l where l.locktype = 'advisory' and l.granted"
+            + " and (l.classid, l.objid, l.objsubid) in (select k.a::oid, k.b::oid, k.s from " + LOCKS + "))";
+
     static final String ASK = "select true, pg_notify(?, 'ask')" + AT_ONCE;
 
     static final String SAY_CLEAN = "pg_notify(?, 'clean ' || " + NAME + " || ' ' || k.t) is not null";

@@ -148,8 +148,8 @@ final class TakeoverRehearsal implements Claimant {
                 return NAME;
             }
         };
-        SessionSettings settings =
-                new SessionSettings(Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false);
+        SessionSettings settings = new SessionSettings(
+                Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false, false);
         PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), Listen.OFF, NAME);
         session.start();
         session.claim(Key.number(1), LockId.of(1), this).withdraw();

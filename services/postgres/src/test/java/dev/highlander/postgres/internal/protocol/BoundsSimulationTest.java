@@ -2,13 +2,8 @@ package dev.highlander.postgres.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.lock.Key;
 import dev.highlander.postgres.PostgresBounds;
-import dev.highlander.postgres.internal.protocol.SimFault.Moment;
-import dev.highlander.postgres.internal.protocol.SimPacket.Mishap;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,14 +20,14 @@ final class BoundsSimulationTest {
     /** Round trips, which the bounds leave out. */
     private static final Duration MESSAGES = Duration.ofMillis(30);
 
-    private static void assertLongest(ToLongFunction<Run> takeover, Duration bound) {
-        assertLongest(SimOptions.real(), takeover, bound);
+    private static void assertLongest(ToLongFunction<SimCalm> takeover, Duration bound) {
+        assertLongest(SimOptions.real().takingBack(), takeover, bound);
     }
 
-    private static void assertLongest(SimOptions options, ToLongFunction<Run> takeover, Duration bound) {
+    private static void assertLongest(SimOptions options, ToLongFunction<SimCalm> takeover, Duration bound) {
         long longest = 0;
         for (long seed = 0; seed < RUNS; seed++) {
-            longest = Math.max(longest, takeover.applyAsLong(new Run(seed, options)));
+            longest = Math.max(longest, takeover.applyAsLong(new SimCalm(seed, options, 2)));
         }
         assertThat(Duration.ofNanos(longest)).isBetween(bound.multipliedBy(97).dividedBy(100), bound.plus(MESSAGES));
     }
@@ -51,7 +46,7 @@ final class BoundsSimulationTest {
     @Test
     void a_holder_that_announces_its_checks_is_replaced_within_the_shorter_bound() {
         assertLongest(
-                SimOptions.real().announcing(),
+                SimOptions.real().announcing().takingBack(),
                 run -> {
                     long lastCheck = run.atNextCheck(() -> run.holder.cut(true, true));
                     return run.untilNext() - lastCheck;
@@ -84,6 +79,7 @@ final class BoundsSimulationTest {
     @Test
     void one_runs_again_within_the_bound_of_an_outage() {
         assertLongest(
+                SimOptions.real(),
                 run -> {
                     for (SimNode node : run.nodes) {
                         node.network().forEach(link -> link.lose(true, true));
@@ -92,80 +88,5 @@ final class BoundsSimulationTest {
                     return run.untilNext() - back;
                 },
                 BOUNDS.takeoverAfterOutage(1));
-    }
-
-    /** Two nodes in good weather, one of which has run its child for a while. */
-    private static final class Run {
-        private final SimWorld world;
-        private final List<SimNode> nodes;
-        private final SimNode holder;
-        private boolean started;
-        private Runnable atCheck;
-
-        Run(long seed, SimOptions all) {
-            world = new SimWorld(seed, false);
-            SimOptions options = all.only(Set.of("node-1", "node-2"));
-            SimWeather weather = new SimWeather(world.chances("weather", 0), Simulation.LEASE, options);
-            weather.clearUp();
-            SimServer server = new SimServer(world, weather, Simulation.LEASE, options);
-            server.watchedBy(new Checks());
-            SimKeeping keeping = SimKeeping.of(options, world.chances("ledger", 0), Simulation.LEASE, 2);
-            SimJudge judge = new SimJudge(world);
-            nodes = List.of("node-1", "node-2").stream()
-                    .map(name ->
-                            new SimNode(world, weather, server, judge, options, keeping, name, List.of(Key.number(1))))
-                    .toList();
-            for (SimNode node : nodes) {
-                node.onMoment((moment, who) -> started |= moment == Moment.STARTING);
-                node.start();
-            }
-            untilNext();
-            long when = world.now() + world.chances("fault", 0).upTo(2 * Simulation.LEASE.nanos());
-            while (!world.stepUntil(when, () -> {})) {
-                // all is well
-            }
-            holder = nodes.stream().filter(SimNode::hasChild).findFirst().orElseThrow();
-        }
-
-        /** Does that when the server has executed the holder's next check, and gives when the one before was sent. */
-        long atNextCheck(Runnable what) {
-            atCheck = what;
-            while (atCheck != null) {
-                world.stepUntil(Long.MAX_VALUE, () -> {});
-            }
-            return holder.singletons().get(0).latestHold().trueDeadBy() - Simulation.LEASE.nanos();
-        }
-
-        /** Lets time pass until a child starts, and gives that time. */
-        long untilNext() {
-            started = false;
-            long patience = world.now() + 10 * Simulation.LEASE.nanos();
-            while (!started) {
-                assertThat(world.stepUntil(patience, () -> {})).as("time is up").isFalse();
-            }
-            return world.now();
-        }
-
-        private final class Checks implements SimServer.Watcher {
-            @Override
-            public Mishap executed(SimServer.Backend session, Request request) {
-                if (atCheck != null
-                        && request instanceof Request.Beat
-                        && session.node().equals(holder.name())) {
-                    atCheck.run();
-                    atCheck = null;
-                }
-                return Mishap.NONE;
-            }
-
-            @Override
-            public void announced(SimServer.Backend session, LockId lock) {}
-
-            @Override
-            public void givenBack(SimServer.Backend session, LockId lock) {}
-
-            @Override
-            public void takenTwice(SimServer.Backend session, LockId lock) {}
-        }
     }
 }

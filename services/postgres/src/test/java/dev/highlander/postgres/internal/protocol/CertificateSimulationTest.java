@@ -41,9 +41,9 @@ class CertificateSimulationTest {
         SimOptions options = options(CertificateMutants.REAL).announcing();
         long certificates = 0;
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            Simulation.Outcome outcome = Simulation.run(seed, options);
+            Simulation.Outcome outcome = Simulation.run(seed, options.forSeed(seed));
             if (outcome.violation() != null) {
-                fail(SimShrinker.shrink(seed, options).account());
+                fail(SimShrinker.shrink(seed, options.forSeed(seed)).account());
             }
             certificates += outcome.certificates();
         }

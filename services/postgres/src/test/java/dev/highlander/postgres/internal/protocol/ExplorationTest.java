@@ -103,6 +103,19 @@ class ExplorationTest {
         assertThat(outcome.faults().get(Fault.ANNOUNCEMENT_FAILS)).isPositive();
     }
 
+    @ParameterizedTest
+    @Tag("thorough")
+    @CsvSource({"AFTER_A_CLEAN_RELEASE, false", "LEDGER, false", "ANNOUNCED_CHECKS, true", "CERTIFICATES, true"})
+    void a_holder_that_takes_its_key_back(Way way, boolean isLong) {
+        assumeTrue(OTHER == null && (LONG || !isLong), "with -Pdrills");
+        Exploration.Outcome outcome =
+                explore(ExploreConfig.of(2, 2, LONG && !isLong ? 2 : 1, 2, Way.AFTER_A_CLEAN_RELEASE, way)
+                        .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.NODE_LOSES_ITS_SESSION, Fault.PROMOTION)
+                        .options(SimOptions.real().takingBack()));
+
+        assertReached(outcome, Seen.TAKEN_BACK, Seen.MADE_WAY, Seen.LEASE_ENDED_WHILE_RUNNING);
+    }
+
     @Test
     void a_session_that_ends_after_its_announcements_did() {
         assumeTrue(OTHER == null && LONG, "with -Pdrills");

@@ -89,6 +89,11 @@ final class ExploreImage extends Image {
         rule(NUMBER, "TrySchedule.nextLook");
         rule(SKIP, "Tenures.byPhase", "Tenures.givenUp", "Tenures.digest");
         rule(SKIP, "LastHeard.latest", "LastHeard.runners");
+        rule(SKIP, "TakeBack.lease", "TakeBack.tenures", "TakeBack.former", "Back.former", "Conversation.takenBack");
+        rule(when(ExploreImage::takesBack, DUE), "TakeBack.roundAt");
+        rule(when(ExploreImage::takesBack, PLAIN), "TakeBack.tried", "TakeBack.untried");
+        rule(SKIP, "PostgresProtocol.stopping", "Granted.isInterrupted");
+        rule(when(held -> phaseOf(held).equals("STARTABLE"), PLAIN), "Tenure.takesBack");
         // Only jobs read it.
         rule(SKIP, "Tenure.previous", "ServiceHold.previousToken", "LedgerRow.token");
         rule(SKIP, "Tenure.isUsed", "PostgresProtocol.unused");
@@ -129,6 +134,10 @@ final class ExploreImage extends Image {
 
     private static String phaseOf(Object held) {
         return get(held, "phase").toString();
+    }
+
+    private static boolean takesBack(Object takeBack) {
+        return !((Tenures) get(takeBack, "tenures")).view(Phase.INTERRUPTED).isEmpty();
     }
 
     private static boolean isNew(Object held) {

@@ -25,7 +25,7 @@ final class ExploreLedger {
         return end.ordinal() + 1 << ENDED;
     }
 
-    private static int tokenOf(int ledger) {
+    static int tokenOf(int ledger) {
         return ledger >> 8;
     }
 
@@ -71,12 +71,13 @@ final class ExploreLedger {
     }
 
     static LedgerView view(int view, Lease lease) {
-        int end = view >> ENDED;
+        int end = view(view) >> ENDED;
         Map<LockId, LedgerRow> last = end == 0
                 ? Map.of()
                 : Map.of(
                         ExploreNode.LOCK,
-                        new LedgerRow(0, Outcome.values()[end - 1], lease, (view & PRESENT) != 0 ? NOW : BEFORE));
+                        new LedgerRow(
+                                tokenOf(view), Outcome.values()[end - 1], lease, (view & PRESENT) != 0 ? NOW : BEFORE));
         return new LedgerView(NOW, (view & IS_OPEN) != 0 ? NOW : null, lease, last);
     }
 

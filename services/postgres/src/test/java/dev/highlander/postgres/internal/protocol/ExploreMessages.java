@@ -32,6 +32,7 @@ final class ExploreMessages {
     static final int BEAT_ANNOUNCED = 25;
 
     static final int BEAT_QUIET = 26;
+    static final int BACK = 27;
     /** A run that promises announced checks. */
     private static final int RUN_WITH_BEATS = 32;
 
@@ -55,7 +56,8 @@ final class ExploreMessages {
     /** A mark, or one of {@link #WORDS} in place of the token. */
     static final int MARKS = 3;
 
-    private static final List<String> WORDS = List.of("mark 1", "ask", "beat", "quiet");
+    private static final List<String> WORDS =
+            List.of("mark 1", "ask", "beat", "quiet", "back " + ExploreNode.LOCK.wire());
 
     /** The most terms of the key, so that all these numbers stay small. */
     static final int TERMS = 7;
@@ -108,6 +110,9 @@ final class ExploreMessages {
             return (run.beats() ? RUN_WITH_BEATS : RUN)
                     + (int) run.terms().get(0).token();
         }
+        if (request instanceof Request.Back) {
+            return BACK;
+        }
         if (request instanceof Request.Ask) {
             return ASK;
         }
@@ -159,6 +164,11 @@ final class ExploreMessages {
 
     static int read(int view) {
         return READ + view;
+    }
+
+    /** Adds the token of the row to a reading of the ledger. Only a node that takes its key back needs it. */
+    static int withToken(int reply, int token) {
+        return reply >= READ ? reply | token << 8 : reply;
     }
 
     Reply reply(int number) {
@@ -226,6 +236,10 @@ final class ExploreMessages {
         return notification(MARKS, slot, 3);
     }
 
+    static int back(int slot) {
+        return notification(MARKS, slot, 4);
+    }
+
     static boolean isAsk(int number) {
         return (number & 3) == MARKS && number >> 5 == 1;
     }
@@ -250,6 +264,7 @@ final class ExploreMessages {
             case BEAT_ANNOUNCED -> "check with beat";
             case BEAT_QUIET -> "check with quiet";
             case OPEN -> "open";
+            case BACK -> "back";
             case ASK -> "ask";
             default -> (isRun(number) ? "run " : "clean ") + tokenOf(number);
         };

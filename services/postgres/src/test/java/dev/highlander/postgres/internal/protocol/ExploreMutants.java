@@ -95,6 +95,7 @@ final class ExploreMutants {
         ExploreConfig crowded = ExploreConfig.of(2, 2, 2, 2, Way.AFTER_A_CLEAN_RELEASE, Way.ANNOUNCED_CHECKS)
                 .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.NO_ROOM_TO_ANNOUNCE);
         add(all, 10, "stops announcing without quiet", crowded);
+        add(all, 11, "extends an interrupted hold by any check", clean.kinds(Fault.SERVER_ENDS_A_SESSION));
         return all;
     }
 

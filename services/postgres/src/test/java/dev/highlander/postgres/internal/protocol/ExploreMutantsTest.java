@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ExploreMutantsTest {
     /** The rules of Postgres in {@code proof/spec} that are explored. */
-    private static final List<Integer> RULES = List.of(1, 2, 3, 4, 5, 6, 7, 8, 10);
+    private static final List<Integer> RULES = List.of(1, 2, 3, 4, 5, 6, 7, 8, 10, 11);
 
     static List<ExploreMutants.Mutant> mutants() {
         return ExploreMutants.all();

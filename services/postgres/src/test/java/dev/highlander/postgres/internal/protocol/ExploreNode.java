@@ -66,6 +66,8 @@ final class ExploreNode implements ExploreSingleton.Outside {
         LOST_WHILE_STUCK,
         LEASE_ENDED_WHILE_SETTLING,
         LEASE_ENDED_WHILE_RUNNING,
+        TAKEN_BACK,
+        MADE_WAY,
         STUCK,
         HALTED,
         DISTRUSTED,
@@ -167,12 +169,20 @@ final class ExploreNode implements ExploreSingleton.Outside {
         asked = null;
         sent = null;
         talk = Talk.LISTENING;
+        boolean wasInterrupted = protocol.isInterrupted(LOCK);
         conversation.replied(request, reply, at, came);
+        if (wasInterrupted && !protocol.isInterrupted(LOCK) && protocol.phase(LOCK) == Phase.STARTABLE) {
+            seen.add(Seen.TAKEN_BACK);
+        }
         talkOn();
     }
 
     void heard(List<SessionConnection.Notification> came) {
+        boolean settled = protocol.phase(LOCK) == Phase.SETTLING;
         conversation.heard(came);
+        if (settled && protocol.phase(LOCK) == Phase.FORFEITED) {
+            seen.add(Seen.MADE_WAY);
+        }
         talkOn();
     }
 
@@ -309,7 +319,9 @@ final class ExploreNode implements ExploreSingleton.Outside {
             switch (post.wish) {
                 case CLAIM -> {
                     Witness witness = new Witness(claimant);
-                    claims.put(post.number, conversation.claim(KEY, LOCK, witness, witness.diesWithProcess()));
+                    claims.put(
+                            post.number,
+                            conversation.claim(config.options().key(1), LOCK, witness, witness.diesWithProcess()));
                 }
                 case WITHDRAW -> claims.get(post.number).withdraw();
                 case RELEASE -> post.work.run();

@@ -191,8 +191,14 @@ final class ExploreWorld extends ExploreState {
                 int request = get(slotWord(slot), UP);
                 boolean tries = request == ExploreMessages.TRY;
                 // A node hears nothing while it waits for a reply. In some ways it matters when it hears.
-                boolean stutters = tries && !slow && !certificates && !announces && owner() >= 0 && owner() != slot;
-                boolean oneMore = request == ExploreMessages.BEGIN || tries;
+                boolean stutters = tries
+                        && !mayTakeBack(slot / SLOTS)
+                        && !slow
+                        && !certificates
+                        && !announces
+                        && owner() >= 0
+                        && owner() != slot;
+                boolean oneMore = request == ExploreMessages.BEGIN || (tries && !mayTakeBack(slot / SLOTS));
                 if (request != 0 && !stutters && !(oneMore && get(global, TOKEN) == config.terms())) {
                     go(Move.EXECUTE, slot, from, next);
                 }
@@ -225,6 +231,10 @@ final class ExploreWorld extends ExploreState {
                 }
             }
         }
+    }
+
+    private boolean mayTakeBack(int node) {
+        return config.options().takesBack() && isUp(node) && view(node).child();
     }
 
     /** Whether the listener of the process that has that term is closed, so that whoever asks finds it dead. */
@@ -455,6 +465,9 @@ final class ExploreWorld extends ExploreState {
     private void reply(int node) {
         int slot = current(node);
         int reply = get(slotWord(slot), REPLY);
+        if (config.options().takesBack()) {
+            reply = ExploreMessages.withToken(reply, ExploreLedger.tokenOf(ledger()));
+        }
         List<Integer> came = take(slot, get(slotWord(slot), TOLD));
         set(slotWord(slot), REPLY, 0);
         local(node, ExploreTable.event(Kind.REPLIED, table.packet(came, reply)));
@@ -495,6 +508,7 @@ final class ExploreWorld extends ExploreState {
                 || request == ExploreMessages.UNLOCK
                 || request == ExploreMessages.OPEN
                 || request == ExploreMessages.ASK
+                || request == ExploreMessages.BACK
                 || (request == ExploreMessages.BEGIN && !ledger && get(global, TOKEN) < config.terms());
         if (isAlive(slot) && atOnce) {
             execute(slot);
@@ -552,6 +566,9 @@ final class ExploreWorld extends ExploreState {
                 set(global, OWNER, 0);
             }
             answer(slot, done ? ExploreMessages.DID : ExploreMessages.DID_NOT, true);
+        } else if (request == ExploreMessages.BACK) {
+            tell(ExploreMessages.back(slot)); // the node's abandoned session may end at any time anyway
+            answer(slot, ExploreMessages.GOOD, true);
         } else if (request == ExploreMessages.ASK) {
             tell(ExploreMessages.ask(slot));
             answer(slot, ExploreMessages.GOOD, true);

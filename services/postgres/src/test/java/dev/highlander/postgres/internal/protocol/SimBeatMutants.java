@@ -33,7 +33,7 @@ final class SimBeatMutants {
         return hearing(said -> said.equals(message) ? "" : said);
     }
 
-    private static SimOptions.Protocols hearing(UnaryOperator<String> as) {
+    static SimOptions.Protocols hearing(UnaryOperator<String> as) {
         return (lease, leaseLock, random) -> new Tampered(lease, leaseLock, random) {
             @Override
             void heard(int sender, String payload, long now) {

@@ -48,7 +48,7 @@ final class SimFault {
         UNLOCKED;
 
         static Moment after(Request request) {
-            if (request instanceof Request.Try) {
+            if (request instanceof Request.Try || request instanceof Request.Back) {
                 return TRIED;
             }
             if (request instanceof Request.Read) {

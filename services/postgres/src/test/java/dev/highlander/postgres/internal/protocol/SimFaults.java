@@ -112,8 +112,8 @@ final class SimFaults {
             }
 
             @Override
-            public void announced(SimServer.Backend session, LockId lock) {
-                judge.announced(session, lock);
+            public void announced(SimServer.Backend session, Request.Term term) {
+                judge.announced(session, term);
             }
 
             @Override

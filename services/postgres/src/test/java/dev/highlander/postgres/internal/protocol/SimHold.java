@@ -17,6 +17,7 @@ final class SimHold implements Hold {
     private final Runnable startable;
     private boolean startedEarly;
     private boolean released;
+    private Request.Term term;
 
     SimHold(Hold real, SimSingleton singleton, SimTruth truth, Runnable startable) {
         this.real = real;
@@ -39,7 +40,16 @@ final class SimHold implements Hold {
 
     /** The session that it is a hold of. */
     SimServer.Backend backend() {
-        return truth.backend();
+        return truth.latestCheck(term).by();
+    }
+
+    void began() {
+        term = new Request.Term(lock, real.token());
+    }
+
+    /** Null before the hold is startable. */
+    Request.Term term() {
+        return term;
     }
 
     @Override
@@ -71,7 +81,7 @@ final class SimHold implements Hold {
 
     /** When its child must be down, in true time, whatever mistakes are made about it. */
     long trueDeadBy() {
-        return Math.max(grantedAt, truth.latestCheck()) + trueLease;
+        return Math.max(grantedAt, truth.latestCheck(term).at()) + trueLease;
     }
 
     @Override

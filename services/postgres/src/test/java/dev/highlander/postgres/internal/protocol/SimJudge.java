@@ -81,11 +81,13 @@ final class SimJudge {
     }
 
     /** Once a term is announced, the child of every earlier one is down. */
-    void announced(SimServer.Backend session, LockId lock) {
+    void announced(SimServer.Backend session, Request.Term term) {
         for (SimChild child : alive) {
             if (child.isActive()
                     && child.hold().backend() != session
-                    && child.hold().lock().equals(lock)
+                    && child.hold().lock().equals(term.lock())
+                    && !(term.equals(child.hold().term())
+                            && child.process().name().equals(session.node()))
                     && !isStray(child)) {
                 violated("a term was announced by " + session.node() + " while the child of an earlier one ran on "
                         + child.process().name());

@@ -72,6 +72,7 @@ final class SimLocks implements Locks {
 
         @Override
         public void startable(Hold startable) {
+            hold.began();
             claimant.startable(hold);
         }
 

@@ -33,6 +33,7 @@ final class SimMutants {
         ofTheCore(all);
         SimLedgerMutants.addTo(all);
         SimBeatMutants.addTo(all);
+        SimTakeBackMutants.addTo(all);
         return all;
     }
 

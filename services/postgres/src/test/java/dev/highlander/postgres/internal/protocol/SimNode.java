@@ -146,6 +146,11 @@ final class SimNode {
             protocol.announcingBeats();
         }
         talk = new SimTalk(world, weather, server, this, process, time, member, protocol, this::asking);
+        if (options.takesBack()
+                && options.has("old")
+                && world.chances("old " + name, runs).chance(0.15)) {
+            talk.actLikeAnEarlierVersion();
+        }
         if (lifelines != null) {
             Announcement announcement = lifelines.listen(this, process);
             protocol.announcing(() -> announcement);

@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.WhenStuck;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
@@ -18,6 +19,7 @@ import java.util.function.DoubleSupplier;
  * @param aim what all planned faults are; null for faults of all kinds at all moments
  * @param kept whether the nodes keep a ledger
  * @param announces whether most processes announce their checks. The others are quiet, as those of earlier versions are
+ * @param takesBack whether the keys have names, so that most processes take them back. The others act like earlier versions
  * @param only all that goes wrong, by name; null for everything that chance comes up with
  */
 record SimOptions(
@@ -31,6 +33,7 @@ record SimOptions(
         Aim aim,
         SimKeeping.Kept kept,
         boolean announces,
+        boolean takesBack,
         Set<String> only) {
     /** A kind of fault, and the moment that it waits for. */
     record Aim(SimFault.Kind kind, SimFault.Moment moment) {}
@@ -96,11 +99,13 @@ record SimOptions(
                 null,
                 SimKeeping.Kept.BY_SEED,
                 false,
+                false,
                 null);
     }
 
     SimOptions protocol(Protocols other) {
-        return new SimOptions(other, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, only);
+        return new SimOptions(
+                other, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, takesBack, only);
     }
 
     /** All nodes share {@code rules}, so they must have no state. */
@@ -109,28 +114,34 @@ record SimOptions(
     }
 
     SimOptions drift(double rate) {
-        return new SimOptions(protocol, rate, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, only);
+        return new SimOptions(
+                protocol, rate, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, takesBack, only);
     }
 
     SimOptions whenStuck(WhenStuck what) {
-        return new SimOptions(protocol, drift, what, guarded, mistake, beyond, worst, aim, kept, announces, only);
+        return new SimOptions(
+                protocol, drift, what, guarded, mistake, beyond, worst, aim, kept, announces, takesBack, only);
     }
 
     SimOptions unguarded() {
-        return new SimOptions(protocol, drift, whenStuck, false, mistake, beyond, worst, aim, kept, announces, only);
+        return new SimOptions(
+                protocol, drift, whenStuck, false, mistake, beyond, worst, aim, kept, announces, takesBack, only);
     }
 
     SimOptions mistake(Mistake which) {
-        return new SimOptions(protocol, drift, whenStuck, guarded, which, beyond, worst, aim, kept, announces, only);
+        return new SimOptions(
+                protocol, drift, whenStuck, guarded, which, beyond, worst, aim, kept, announces, takesBack, only);
     }
 
     SimOptions beyond(Beyond which) {
-        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, which, worst, aim, kept, announces, only);
+        return new SimOptions(
+                protocol, drift, whenStuck, guarded, mistake, which, worst, aim, kept, announces, takesBack, only);
     }
 
     /** In the worst weather: sessions end right after a check, nobody is told, children hang on, and tries are slow. */
     SimOptions grim() {
-        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, beyond, true, aim, kept, announces, only);
+        return new SimOptions(
+                protocol, drift, whenStuck, guarded, mistake, beyond, true, aim, kept, announces, takesBack, only);
     }
 
     /** With no planned faults but of that kind, soon after that moment. */
@@ -146,22 +157,50 @@ record SimOptions(
                 new Aim(kind, moment),
                 kept,
                 announces,
+                takesBack,
                 only);
     }
 
     /** Whether the nodes keep a ledger; in some runs unless this says something else. */
     SimOptions kept(SimKeeping.Kept when) {
-        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, when, announces, only);
+        return new SimOptions(
+                protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, when, announces, takesBack, only);
     }
 
     SimOptions announcing() {
-        return new SimOptions(protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, true, only);
+        return new SimOptions(
+                protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, true, takesBack, only);
+    }
+
+    SimOptions takingBack() {
+        return new SimOptions(
+                protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, true, only);
+    }
+
+    /** Two of three seeds take keys back. */
+    SimOptions forSeed(long seed) {
+        return seed % 3 == 0 ? this : takingBack();
+    }
+
+    Key key(int number) {
+        return takesBack ? Key.of("key-" + number) : Key.number(number);
     }
 
     /** With nothing going wrong but what has these names. */
     SimOptions only(Set<String> names) {
         return new SimOptions(
-                protocol, drift, whenStuck, guarded, mistake, beyond, worst, aim, kept, announces, Set.copyOf(names));
+                protocol,
+                drift,
+                whenStuck,
+                guarded,
+                mistake,
+                beyond,
+                worst,
+                aim,
+                kept,
+                announces,
+                takesBack,
+                Set.copyOf(names));
     }
 
     /** Whether what has this name may go wrong. */

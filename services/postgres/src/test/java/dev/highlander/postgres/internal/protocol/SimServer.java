@@ -45,7 +45,7 @@ final class SimServer {
         Mishap executed(Backend session, Request request);
 
         /** A term was announced. */
-        void announced(Backend session, LockId lock);
+        void announced(Backend session, Request.Term term);
 
         /** A lock was given back, or said to be clean. */
         void givenBack(Backend session, LockId lock);
@@ -210,6 +210,19 @@ final class SimServer {
             if (request instanceof Request.Begin begin) {
                 return begin(begin);
             }
+            if (request instanceof Request.Back back) {
+                for (LockId lock : back.locks()) {
+                    commit("back " + lock.wire());
+                    Backend owner = home.owners.get(lock);
+                    if (owner != null
+                            && owner != this
+                            && owner.node.equals(node)
+                            && back.former().contains(owner.pid)) {
+                        owner.end("ended by its own node");
+                    }
+                }
+                return new Reply.Checked(true);
+            }
             if (request instanceof Request.Ask) {
                 commit("ask");
                 return new Reply.Checked(true);
@@ -225,7 +238,7 @@ final class SimServer {
             if (request instanceof Request.Run run) {
                 for (Request.Term term : run.terms()) {
                     if (holds(term.lock()) || !options.guarded()) {
-                        watcher.announced(this, term.lock());
+                        watcher.announced(this, term);
                         commit("run " + term.lock().wire() + " " + term.token() + " " + run.words(member.lease()));
                         did.add(term.lock());
                     }
@@ -278,7 +291,7 @@ final class SimServer {
             for (LockId lock : begin.locks()) {
                 if (holds(lock) || !options.guarded()) {
                     long token = tokenOf(lock, transaction);
-                    watcher.announced(this, lock);
+                    watcher.announced(this, new Request.Term(lock, token));
                     if (member.ledger()) {
                         write(lock, token, transaction);
                     }

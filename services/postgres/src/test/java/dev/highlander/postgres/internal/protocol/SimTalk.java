@@ -13,7 +13,9 @@ import dev.highlander.spi.Sent;
 import dev.highlander.time.Time;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -53,11 +55,12 @@ final class SimTalk {
     /** One connection, as far as it got. */
     private static final class Connection {
         private final SimLink link;
-        private final SimTruth truth = new SimTruth();
+        private final SimTruth truth;
         private SimServer.Backend backend;
         private long lastRead;
 
-        Connection(SimLink link) {
+        Connection(SimLink link, SimTruth truth) {
+            this.truth = truth;
             this.link = link;
         }
     }
@@ -88,6 +91,8 @@ final class SimTalk {
     private boolean isInInbox;
     private long connections;
     private int failures;
+    private boolean isOld;
+    private final Map<Request.Term, SimTruth.Checked> terms = new HashMap<>();
 
     /** {@code asking} is told each request just before it is sent. */
     SimTalk(
@@ -118,6 +123,11 @@ final class SimTalk {
         names = who;
     }
 
+    void actLikeAnEarlierVersion() {
+        isOld = true;
+        conversation.stopOnOutage();
+    }
+
     private void confirmed() {
         retry = FIRST_RETRY;
         failures = 0;
@@ -134,7 +144,7 @@ final class SimTalk {
     }
 
     private static Activity activityOf(Request asked) {
-        if (asked instanceof Request.Try || asked instanceof Request.Ask) {
+        if (asked instanceof Request.Try || asked instanceof Request.Ask || asked instanceof Request.Back) {
             return Activity.TRY;
         }
         if (asked instanceof Request.Read) {
@@ -157,7 +167,7 @@ final class SimTalk {
 
     /** What is really known about the present connection's holds. */
     SimTruth truth() {
-        return connection == null ? new SimTruth() : connection.truth;
+        return connection == null ? new SimTruth(terms) : connection.truth;
     }
 
     /** The end of a lease that counts from the latest good check on whatever connection: nobody should go by that. */
@@ -223,7 +233,8 @@ final class SimTalk {
     void connect() {
         become(State.CONNECTING);
         Connection made = new Connection(
-                new SimLink(world, weather, node, world.chances("link " + process.name(), ++connections)));
+                new SimLink(world, weather, node, world.chances("link " + process.name(), ++connections)),
+                new SimTruth(terms));
         connection = made;
         node.connecting();
         made.link.toServer(0, () -> {
@@ -263,6 +274,7 @@ final class SimTalk {
 
     private void receivedGood(SimPacket packet) {
         unheard.addAll(packet.came());
+        unheard.removeIf(one -> isOld && one.payload().startsWith("back "));
         if (state == State.CONNECTING && packet.backend() != 0) {
             conversation.connected(packet.backend(), packet.ledger());
             turn();
@@ -362,8 +374,8 @@ final class SimTalk {
             return;
         }
         become(State.PAUSING);
-        laterByTheClock(
-                (long) ((refused ? REFUSED_RETRY : retry) * (0.5 + chance.uniform())), this::connectUnlessFinished);
+        long pause = conversation.takesBack() ? Intervals.takeBackRetry(lease) : refused ? REFUSED_RETRY : retry;
+        laterByTheClock((long) (pause * (0.5 + chance.uniform())), this::connectUnlessFinished);
         retry = Math.min(LONGEST_RETRY, retry * 2);
         doInbox();
     }

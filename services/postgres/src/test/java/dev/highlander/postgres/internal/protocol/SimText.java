@@ -23,6 +23,9 @@ final class SimText {
             return "clean "
                     + keys(clean.terms().stream().map(Request.Term::lock).toList());
         }
+        if (request instanceof Request.Back back) {
+            return "back " + keys(back.locks());
+        }
         if (request instanceof Request.Open) {
             return "open";
         }

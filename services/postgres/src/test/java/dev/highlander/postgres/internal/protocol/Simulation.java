@@ -40,6 +40,7 @@ final class Simulation {
         TRAITS.put("key-2", "there may be a second key");
         TRAITS.put("ledger", "the nodes may keep a ledger");
         TRAITS.put("quiet", "some processes do not announce their checks");
+        TRAITS.put("old", "some processes take no key back, and do not make way");
         TRAITS.put("crowded", "the server may have no room for announcements");
         TRAITS.put("leases", "nodes that keep a ledger may have different leases");
     }
@@ -99,7 +100,7 @@ final class Simulation {
         keeping = SimKeeping.of(options, world.chances("ledger", 0), LEASE, 4);
         int keyCount = chance.chance(0.8) || !options.has("key-2") ? 1 : 2;
         for (int i = 1; i <= keyCount; i++) {
-            keys.add(Key.number(i));
+            keys.add(options.key(i));
         }
         if (chance.chance(0.7) && options.has("earlier")) {
             List<LockId> locks = keys.stream()

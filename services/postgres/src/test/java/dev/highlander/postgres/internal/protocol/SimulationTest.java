@@ -36,9 +36,9 @@ class SimulationTest {
         assumeTrue(System.getProperty("sim.seed") == null, "one seed is shown instead");
         SimTotals totals = new SimTotals();
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            Simulation.Outcome outcome = Simulation.run(seed, OPTIONS, totals.cells());
+            Simulation.Outcome outcome = Simulation.run(seed, OPTIONS.forSeed(seed), totals.cells());
             if (outcome.violation() != null) {
-                fail(SimShrinker.shrink(seed, OPTIONS).account());
+                fail(SimShrinker.shrink(seed, OPTIONS.forSeed(seed)).account());
             }
             totals.add(outcome);
         }
@@ -61,7 +61,8 @@ class SimulationTest {
         Long seed = Long.getLong("sim.seed");
         assumeTrue(seed != null, "with -Dsim.seed=N");
         String only = System.getProperty("sim.only");
-        SimOptions options = only == null ? OPTIONS : OPTIONS.only(new HashSet<>(Arrays.asList(only.split(",", -1))));
+        SimOptions all = OPTIONS.forSeed(seed);
+        SimOptions options = only == null ? all : all.only(new HashSet<>(Arrays.asList(only.split(",", -1))));
         Simulation.Outcome outcome = Simulation.trace(seed, options);
         System.out.println(String.join("\n", outcome.timeline()));
         if (outcome.violation() != null) {

@@ -74,7 +74,7 @@ class SoakTest {
             long before = totals.events();
             for (long seed = first; seed < first + BLOCK; seed++) {
                 Simulation.Outcome outcome =
-                        Simulation.run(seed, SimOptions.real().announcing(), totals.cells());
+                        Simulation.run(seed, SimOptions.real().announcing().forSeed(seed), totals.cells());
                 totals.add(outcome);
                 if (outcome.violation() != null) {
                     keep(violations, seed);
@@ -95,7 +95,8 @@ class SoakTest {
         synchronized (violations) {
             if (violations.size() < 3) {
                 violations.add(
-                        SimShrinker.shrink(seed, SimOptions.real().announcing()).account());
+                        SimShrinker.shrink(seed, SimOptions.real().announcing().forSeed(seed))
+                                .account());
             }
         }
     }

@@ -59,8 +59,8 @@ final class HalfMessageTest {
         Connector.Link link = new UrlConnector(
                         DatabaseUrlParser.parse(url(), System.getenv(), new Properties()), new Properties(), "half")
                 .connect(TimeUnit.SECONDS.toMillis(30));
-        SessionSettings settings =
-                new SessionSettings(Node.named("half"), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false);
+        SessionSettings settings = new SessionSettings(
+                Node.named("half"), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false, false);
         SessionConnection wire = new SessionConnection(link, settings, Timeline.OF_LOG, null, null);
         try (Statement statement = link.connection().createStatement()) {
             statement.execute("listen half");

@@ -1,0 +1,211 @@
+package dev.highlander.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.embedded.PgBouncer;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.embedded.Shutdown;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Node;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.LedgerTable;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A holder takes its key back from a real server. */
+final class OutageTest {
+    private static final Key KEY = Key.of("backup");
+    /** So long that no test sees a deadline, a settle or a regular check. */
+    private static final Lease LEASE = Lease.of(Duration.ofMinutes(20));
+
+    private final String name = "holder-" + UUID.randomUUID();
+    private final List<Claims> claims = new ArrayList<>();
+    private Nodes nodes = new Nodes();
+    private volatile boolean isShutOut;
+    private Claims holder;
+    private Hold hold;
+
+    @AfterEach
+    void closeAll() {
+        claims.forEach(Claims::end);
+        nodes.close();
+    }
+
+    private PostgresLocks.Builder builder() {
+        return nodes.builder(name).lease(LEASE);
+    }
+
+    private PostgresLocks.Builder logsInAfter(Executable before) {
+        return PostgresLocks.builder()
+                .namespace(nodes.namespace)
+                .node(Node.named(name))
+                .lease(LEASE)
+                .connections(() -> {
+                    try {
+                        before.execute();
+                    } catch (Throwable t) {
+                        throw new SQLException("shut out", "08001", t);
+                    }
+                    return nodes.server.connect("postgres");
+                });
+    }
+
+    private Claims claim(PostgresLocks locks, Key key) {
+        Claims made = new Claims(locks, key);
+        claims.add(made);
+        return made;
+    }
+
+    private void hold(PostgresLocks.Builder builder, Key key) throws Exception {
+        PostgresLocks locks = nodes.open(builder);
+        Nodes.awaitReady(locks);
+        nodes.execute("notify " + Channels.channel(nodes.namespace) + ", 'clean "
+                + LockId.of(key, nodes.namespace).wire() + " 1'");
+        holder = claim(locks, key);
+        hold = holder.awaitStartable();
+    }
+
+    private void holdAndShutOut() throws Exception {
+        hold(logsInAfter(() -> assertThat(isShutOut).isFalse()), KEY);
+        isShutOut = true;
+        nodes.terminate(name);
+        await().atMost(Nodes.PATIENCE).until(hold::isInterrupted);
+    }
+
+    private void assertConfirmedAfter(Executable outage) throws Throwable {
+        long before = hold.deadBy();
+        outage.execute();
+        await().atMost(Nodes.PATIENCE).until(() -> hold.deadBy() > before && !hold.isInterrupted());
+        assertThat(holder.wasLost()).isFalse();
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_term_outlasts_a_restart_and_a_crash_and_then_ends_cleanly() throws Throwable {
+        try (PostgresServer server = PostgresServer.start(18)) {
+            nodes = new Nodes(server);
+            hold(builder().ledger().listen("127.0.0.1:0"), KEY);
+
+            assertConfirmedAfter(() -> server.restart(Shutdown.FAST));
+            assertConfirmedAfter(() -> {
+                server.crash();
+                server.startAgain();
+            });
+
+            holder.end();
+            Hold next = claim(nodes.open(nodes.builder("next").lease(LEASE).ledger()), KEY)
+                    .awaitStartable();
+            assertThat(next.previousToken()).hasValue(hold.token());
+            closeAll();
+        }
+    }
+
+    @Test
+    void a_standby_that_got_the_lock_first_makes_way() throws Throwable {
+        holdAndShutOut();
+        Claims standby = claim(nodes.open(nodes.builder("standby").lease(LEASE)), KEY);
+        standby.awaitGrant();
+
+        assertConfirmedAfter(() -> {
+            isShutOut = false;
+            standby.awaitLoss();
+            standby.end();
+        });
+    }
+
+    @Test
+    void the_holder_ends_its_old_session_after_a_reset_that_the_server_has_not_seen() throws Throwable {
+        try (SilentProxy proxy = new SilentProxy(nodes.server.port())) {
+            hold(builder().url(nodes.server.url(proxy.port())), KEY);
+
+            assertConfirmedAfter(proxy::dropClients);
+            closeAll();
+        }
+    }
+
+    @Test
+    void a_hold_outlasts_a_restart_of_pgbouncer(@TempDir Path directory) throws Throwable {
+        assumeTrue(PgBouncer.isInstalled(), PgBouncer.missing());
+        try (PgBouncer pooler = PgBouncer.start(nodes.server, "session", directory, Map.of())) {
+            hold(builder().url(pooler.url("postgres")), KEY);
+
+            assertConfirmedAfter(pooler::restart);
+            closeAll();
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_second_log_in_overtakes_one_that_hangs() throws Throwable {
+        AtomicBoolean hangs = new AtomicBoolean();
+        CountDownLatch over = new CountDownLatch(1);
+        hold(
+                logsInAfter(() -> {
+                            if (hangs.getAndSet(false)) {
+                                over.await();
+                            }
+                        })
+                        .lease(Lease.of(Duration.ofMinutes(1))),
+                KEY);
+        hangs.set(true);
+        try {
+            assertConfirmedAfter(() -> nodes.terminate(name));
+        } finally {
+            over.countDown();
+        }
+    }
+
+    @Test
+    void a_node_that_is_refused_for_its_lease_loses_its_hold_at_once() throws Exception {
+        holdAndShutOut();
+        Nodes.awaitReady(nodes.open(nodes.builder("shorter").lease(Lease.of(Duration.ofMinutes(10)))));
+
+        isShutOut = false;
+
+        assertThat(holder.awaitLoss()).isSameAs(hold);
+    }
+
+    @Test
+    void a_term_whose_row_is_lost_ends_at_once() throws Exception {
+        hold(builder().ledger(), KEY);
+        nodes.execute("delete from " + LedgerTable.nameOf(nodes.namespace) + " where objsubid <> 0");
+
+        assertLostWithSession();
+    }
+
+    @Test
+    void a_numeric_key_is_lost_with_the_session() throws Exception {
+        hold(builder(), Key.number(550_055));
+
+        assertLostWithSession();
+    }
+
+    @Test
+    void with_stop_on_outage_every_key_is_lost_with_the_session() throws Exception {
+        hold(builder().stopOnOutage(), KEY);
+
+        assertLostWithSession();
+    }
+
+    private void assertLostWithSession() throws Exception {
+        nodes.terminate(name);
+        assertThat(holder.awaitLoss()).isSameAs(hold);
+    }
+}
