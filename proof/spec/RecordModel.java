@@ -24,9 +24,17 @@ public final class RecordModel {
     static final String CLEAN = "takes a free key", DEAD = "takes the key of a run that is over", WAITED = "takes an unsealed key";
     static final String FENCES = "fences a run", STANDS_IN = "creates a stand-in", AFTER_RESTORE = "starts after the restore";
     static final String AFTER_FOREIGN = "takes the key from the foreign elector", FOREIGN_TAKES = "the foreign elector takes a held key";
-    static final String CERTIFIED = "takes a key on a certificate";
+    static final String CERTIFIED = "takes a key on a certificate", BACK = "seals its key again";
 
     static final List<Check> CHECKS = List.of(
+            // A holder takes its key back, and three mistakes in that.
+            new Check("back", 2, 2, 2, "late delete back", HOLDS, BACK, DEAD, WAITED),
+            new Check("back-stale", 2, 1, 2, "late stale delete edit back", HOLDS, BACK, DEAD, WAITED),
+            new Check("back-certificates", 2, 1, 2, "kill delete back", HOLDS, BACK, CERTIFIED),
+            new Check("back-restore", 2, 1, 2, "delete restore back", HOLDS, BACK, AFTER_RESTORE),
+            new Check("createsSealed", 2, 1, 2, "late delete back createsSealed", TWO),
+            new Check("sealsAfterDeadline", 2, 1, 2, "delete back sealsAfterDeadline", TWO),
+            new Check("overForgetsMove", 2, 2, 2, "delete back overForgetsMove", TWO),
             new Check("plain", 2, 2, 3, "late stale", HOLDS, CLEAN, DEAD, WAITED, FENCES, STANDS_IN),
             new Check("deletions", 2, 1, 3, "late stale delete edit", HOLDS, CLEAN, DEAD, WAITED, FENCES, STANDS_IN),
             new Check("deletions-2-runs", 2, 2, 2, "late delete edit", HOLDS, CLEAN, DEAD, WAITED, FENCES, STANDS_IN),
@@ -90,6 +98,8 @@ public final class RecordModel {
         final int run = field(runs < 4 ? 2 : 3), lease = field(2);
         /** The hold, the age of the heartbeat that it rests on, and the last token that was granted or given back. */
         final int token = field(2), holdRun = field(2), holdAge = field(2), child = field(1), last = field(2);
+        /** A further run + 1 to which the hold was written, and whether the write creates the key. */
+        final int alsoRun = has("back") ? field(3) : zero, creates = has("back") ? field(1) : zero;
         /** A write that is under way. */
         final int write = field(2), writeRun = field(2), writeToken = field(2), matches = field(2);
         /** A view that is under way and shows the key as this run's. */
@@ -109,6 +119,8 @@ public final class RecordModel {
     final int[] written;
     /** The highest token that ran, and where. The phase of the backup: none, taken, restored. */
     final int ran, ranBy, phase, outage, foreignWorks;
+    /** A field that stays 0, for what a configuration does not use. */
+    final int zero;
 
     RecordModel(Check check) {
         this.check = check;
@@ -124,6 +136,7 @@ public final class RecordModel {
         kills = has("kill");
         live = new Store();
         backup = restores ? new Store() : live;
+        zero = field(1);
         nodes = new Node[check.nodes];
         Arrays.setAll(nodes, n -> new Node());
         written = fields(Q + 1, 2);
@@ -169,6 +182,9 @@ public final class RecordModel {
                 step(n, "has another claim come first", with(s, me.mortal, 1 - s[me.mortal]));
             }
         }
+        if (has("back") && s[me.child] == 0 && s[me.token] != 0) {
+            step(n, "gives its hold up", with(s, me.token, 0));
+        }
         if (s[me.child] == 1) {
             step(n, "stops the child", with(s, me.child, 0));
         } else if (s[me.token] != 0 && s[me.holdAge] < L) {
@@ -209,6 +225,7 @@ public final class RecordModel {
     boolean isForgotten(byte[] s, Node me, int r) {
         return s[me.run] != r + 1
                 && !(s[me.token] != 0 && s[me.holdRun] == r)
+                && s[me.alsoRun] != r + 1
                 && !(s[me.write] == TAKE && s[me.writeRun] == r)
                 && !(s[live.key] == HELD && s[live.holder] == r)
                 && !(s[backup.key] == HELD && s[backup.holder] == r);
@@ -220,9 +237,13 @@ public final class RecordModel {
         if (s[me.write] != 0 && ((s[me.matches] & LIVE) != 0 || (has("takeUnconditional") && s[me.write] == TAKE))) {
             step(n, "has its late write executed", execute(s, me));
         }
+        if (s[me.creates] == 1 && key == ABSENT) {
+            step(n, "has its late creation executed", execute(s, me));
+        }
         if (r < 0) {
             return;
         }
+        takeBack(s, n, r);
         if (key == HELD && s[live.holder] == r) {
             ownKeySteps(s, n, r);
             return;
@@ -238,6 +259,18 @@ public final class RecordModel {
         int token = 1 + (has("tokenPlusOne") ? s[live.token] : Math.max(s[live.token], Math.max(s[me.last], s[written[Q]])));
         if (why != null && s[me.token] == 0 && token <= check.highestToken) {
             send(with(s, me.write, TAKE, me.writeRun, r, me.writeToken, token, me.writeNames, names(s, me)), n, why);
+        }
+    }
+
+    /** Rule 13: a trusted hold replaces an unsealed key, or its own key that names an earlier run. */
+    void takeBack(byte[] s, int n, int r) {
+        Node me = nodes[n];
+        int key = s[live.key];
+        boolean isOwn = key == HELD && s[live.token] == s[me.token] && s[live.holder] == s[me.holdRun] && s[me.holdRun] != r;
+        boolean creates = key == ABSENT && has("createsSealed");
+        if (has("back") && s[me.token] != 0 && (s[me.holdAge] <= L || has("sealsAfterDeadline")) && (key >= NEW || isOwn || creates)) {
+            byte[] t = with(s, me.write, TAKE, me.writeRun, r, me.writeToken, s[me.token], me.writeNames, names(s, me));
+            send(with(t, me.alsoRun, r == s[me.holdRun] ? s[me.alsoRun] : r + 1, me.creates, creates ? 1 : 0), n, BACK);
         }
     }
 
@@ -275,7 +308,9 @@ public final class RecordModel {
     void trust(byte[] s, int n, int token, int age, int names, String label) {
         Node me = nodes[n];
         int r = s[me.run] - 1;
-        if (s[me.token] == token && s[me.holdRun] == r) {
+        if (s[me.token] == token && s[me.alsoRun] == r + 1) {
+            step(n, label + " of its new run", with(s, me.holdRun, r, me.alsoRun, 0, me.holdAge, Math.min(age, s[me.holdAge])));
+        } else if (s[me.token] == token && s[me.holdRun] == r) {
             step(n, label, with(s, me.holdAge, Math.min(age, s[me.holdAge])));
         } else if (s[me.token] == 0 && (token > s[me.last] || has("tokenRunsAgain"))
                 && (names == names(s, me) || has("grantIgnoresAnnouncement"))) {
@@ -299,7 +334,7 @@ public final class RecordModel {
         t[live.token] = s[me.writeToken];
         t[live.announced] = (byte) (s[me.writeNames] * (List.of(nodes).indexOf(me) + 1));
         t[written[0]] = (byte) Math.max(s[written[0]], s[me.writeToken]);
-        t[me.write] = 0;
+        t[me.write] = t[me.creates] = 0;
         return changed(t);
     }
 
@@ -327,7 +362,7 @@ public final class RecordModel {
                 if (s[live.runAge[r]] >= still || (s[owner.dead] == 1 && has("certificateEndsRun"))) {
                     step(-1, FENCES, with(s, live.run[r], OVER));
                 }
-                boolean isDown = s[owner.token] == 0 || s[owner.holdRun] != r;
+                boolean isDown = s[owner.token] == 0 || (s[owner.holdRun] != r && (s[owner.alsoRun] != r + 1 || has("overForgetsMove")));
                 if (s[owner.run] != r + 1 && s[owner.dead] == 0 && (isDown || has("overEarly"))) {
                     step(r / check.runsOfNode, "marks its old run as over", with(s, live.run[r], OVER));
                 }
@@ -410,10 +445,11 @@ public final class RecordModel {
     /** Drops what has expired, and clears the fields that mean nothing in this state. */
     void tidy(byte[] t) {
         for (Node me : nodes) {
-            if (t[me.child] == 0 && (t[me.token] == 0 || t[me.holdAge] > L || t[me.holdRun] != t[me.run] - 1)) {
-                t[me.token] = t[me.holdRun] = t[me.holdAge] = 0;
+            boolean isLost = t[me.holdAge] > L ? !has("sealsAfterDeadline") : !has("back") && t[me.holdRun] != t[me.run] - 1;
+            if (t[me.child] == 0 && (t[me.token] == 0 || t[me.dead] == 1 || isLost)) {
+                t[me.token] = t[me.holdRun] = t[me.holdAge] = t[me.alsoRun] = 0;
             }
-            if (t[me.write] == 0 || (t[me.matches] == 0 && !keepsDeadWrites)) {
+            if (t[me.write] == 0 || (t[me.matches] == 0 && !keepsDeadWrites && t[me.creates] == 0)) {
                 t[me.write] = t[me.writeRun] = t[me.writeToken] = t[me.matches] = t[me.writeNames] = 0;
             }
             if (t[me.run] == 0) {

@@ -33,7 +33,13 @@ public final class KubernetesProvider implements LockServiceProvider {
 
     @Override
     public Set<String> settings() {
-        return Set.of(Access.NAMESPACE, Access.TOKEN_FILE, Access.CA_FILE, KubernetesService.SHARE, Listen.SETTING);
+        return Set.of(
+                Access.NAMESPACE,
+                Access.TOKEN_FILE,
+                Access.CA_FILE,
+                KubernetesService.SHARE,
+                "stop-on-outage",
+                Listen.SETTING);
     }
 
     @Override

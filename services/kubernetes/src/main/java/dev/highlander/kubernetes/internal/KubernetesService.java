@@ -29,15 +29,18 @@ final class KubernetesService extends StoreService {
     private static final String LEASE_NAME = "(?!highlander-(run|key|note|job)-)[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?";
 
     private final Access access;
+    private final boolean stopsOnOutage;
     /** The names of other electors' Leases, by the normal form of their keys. */
     private final Map<String, String> shared;
 
     private @Nullable ApiClient clientOfVisits; // guarded by this
 
-    private KubernetesService(Namespace namespace, Listen listen, Access access, Map<String, String> shared) {
+    private KubernetesService(
+            Namespace namespace, Listen listen, Access access, Map<String, String> shared, boolean stopsOnOutage) {
         super(namespace, listen, access.server());
         this.access = access;
         this.shared = shared;
+        this.stopsOnOutage = stopsOnOutage;
     }
 
     static LockService of(LockSettings settings, ServiceUrl url, Context context, Path account) {
@@ -56,7 +59,11 @@ final class KubernetesService extends StoreService {
             }
         }
         return new KubernetesService(
-                settings.namespace(), Listen.of(url, context), Access.of(url, context.environment(), account), shared);
+                settings.namespace(),
+                Listen.of(url, context),
+                Access.of(url, context.environment(), account),
+                shared,
+                url.isOn("stop-on-outage"));
     }
 
     @Override
@@ -79,10 +86,15 @@ final class KubernetesService extends StoreService {
     }
 
     @Override
+    protected boolean stopsOnOutage() {
+        return stopsOnOutage;
+    }
+
+    @Override
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
         String heartbeat = DurationText.of(Duration.ofNanos(lease.heartbeat()));
         String settle = Explanation.atMost(Duration.ofNanos(lease.settle()));
-        return new Explanation(guarantee(lease), stop) {
+        return new Explanation(guarantee(lease), stop, !stopsOnOutage) {
             @Override
             protected String server() {
                 return "the API server";

@@ -9,8 +9,8 @@ import java.util.List;
 final class RedisExplanation extends Explanation {
     private final int servers;
 
-    RedisExplanation(Guarantee guarantee, Stop stop, int servers) {
-        super(guarantee, stop);
+    RedisExplanation(Guarantee guarantee, Stop stop, boolean takesKeysBack, int servers) {
+        super(guarantee, stop, takesKeysBack);
         this.servers = servers;
     }
 
@@ -41,7 +41,8 @@ final class RedisExplanation extends Explanation {
                                 + " of them acknowledge each write."
                         : "One server at a time answers at this URL: not an old primary after a failover.");
         all.add("Nobody puts an old copy of Highlander's keys into a running server, as RESTORE and SWAPDB can.");
-        all.add("All nodes have the same lease; wall clocks within a lease, for tokens that never go back.");
+        all.add(
+                "All nodes that use a key have the same lease; wall clocks within a lease, for tokens that never go back.");
         all.addAll(super.assumptions());
         return all;
     }

@@ -47,6 +47,7 @@ public final class RedisProvider implements LockServiceProvider {
                 "master",
                 "sentinel-user",
                 "sentinel-password",
+                "stop-on-outage",
                 Listen.SETTING);
     }
 

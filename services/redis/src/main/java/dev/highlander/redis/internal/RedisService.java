@@ -16,10 +16,12 @@ import java.util.Optional;
 /** One namespace of Redis or Valkey. */
 final class RedisService extends StoreService {
     private final RedisUrl url;
+    private final boolean stopsOnOutage;
 
     RedisService(Namespace namespace, RedisUrl url, Context context) {
         super(namespace, Listen.of(url.settings, context), url.hosts());
         this.url = url;
+        this.stopsOnOutage = url.settings.isOn("stop-on-outage");
     }
 
     @Override
@@ -38,8 +40,13 @@ final class RedisService extends StoreService {
     }
 
     @Override
+    protected boolean stopsOnOutage() {
+        return stopsOnOutage;
+    }
+
+    @Override
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
-        return new RedisExplanation(guarantee(lease), stop, url.servers);
+        return new RedisExplanation(guarantee(lease), stop, !stopsOnOutage, url.servers);
     }
 
     @Override

@@ -68,6 +68,14 @@ public abstract class StoreService implements LockService {
         return Optional.empty();
     }
 
+    /**
+     * Whether a child stops as soon as the store has lost a record of its hold. By default, the holder takes its key back. Override this
+     * to offer the setting {@code stop-on-outage}.
+     */
+    protected boolean stopsOnOutage() {
+        return false;
+    }
+
     /** The clocks and threads of nodes. Tests replace them. */
     protected Time time() {
         return Time.system();
@@ -89,7 +97,8 @@ public abstract class StoreService implements LockService {
         Store store = isVisitor ? storeOfVisit(VISITOR_LIMIT) : store(Duration.ofNanos(lease.replyLimit()));
         Identity identity = new Identity(node.name(), namespace, isVisitor);
         Site site = new Site(toString(), server, isVisitor ? Listen.OFF : listen);
-        return new StoreLocks(store, node, identity, guarantee, this::sharedName, time(), site);
+        StoreRules rules = new StoreRules(guarantee.lease().orElseThrow(), stopsOnOutage());
+        return new StoreLocks(store, node, identity, guarantee, rules, this::sharedName, time(), site);
     }
 
     @Override

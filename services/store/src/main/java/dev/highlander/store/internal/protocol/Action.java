@@ -39,6 +39,9 @@ public sealed interface Action {
     /** The hold lasts for a lease after {@code from}. */
     record Extend(long hold, Moment from) implements Action {}
 
+    /** The store has failed, or has lost a record of the hold. The hold keeps its deadline until the next {@link Extend}. */
+    record Interrupt(long hold) implements Action {}
+
     /** The hold is never extended again. */
     record Lose(long hold, Loss why) implements Action {}
 
@@ -50,6 +53,9 @@ public sealed interface Action {
 
     /** This node has waited in full for a key whose holder fell silent. */
     record Settled() implements Action {}
+
+    /** Another elector holds a shared key with a duration that is too short for this node's lease. */
+    record ShortLease(String key, long seconds) implements Action {}
 
     /** A text has arrived. */
     record Told(String text) implements Action {}

@@ -1,8 +1,12 @@
 package dev.highlander.store.internal.protocol;
 
+import dev.highlander.lock.Key;
 import dev.highlander.spi.Moment;
+import dev.highlander.store.spi.Content;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The claims of this node for one key, in the order in which they get it, and the present hold. */
@@ -11,6 +15,8 @@ final class Contest {
     final String key;
     /** Whether an elector of another library uses this record too. */
     final boolean isShared;
+    /** Whether the key is the same in all namespaces. */
+    final boolean isNumeric;
 
     final Deque<Long> claims = new ArrayDeque<>(1);
 
@@ -31,16 +37,27 @@ final class Contest {
     static final class Tenure {
         final long id;
         final long claim;
-        final Life life;
+        final Contest contest;
         final long token;
+        /** The content of the take. A take-back repeats it. */
+        final Content taken;
+        /** The name of the life in which a view last showed this hold, and of each life that it was written to since. */
+        final Set<String> lives = new HashSet<>();
+
         Moment from;
+        /** Whether a request has failed or a record has vanished since the last extension. */
+        boolean isInterrupted;
+        /** Whether the key has to be taken back. */
+        boolean isMissing;
+
         boolean isLost;
 
-        Tenure(long id, long claim, Life life, long token, Moment from) {
+        Tenure(long id, Contest contest, Reading key, Moment from) {
             this.id = id;
-            this.claim = claim;
-            this.life = life;
-            this.token = token;
+            this.claim = contest.claims.element();
+            this.contest = contest;
+            this.token = key.token();
+            this.taken = key.content();
             this.from = from;
         }
     }
@@ -49,5 +66,6 @@ final class Contest {
         this.name = name;
         this.key = key;
         this.isShared = isShared;
+        this.isNumeric = !(Key.parse(key).normal() instanceof Key.Named);
     }
 }

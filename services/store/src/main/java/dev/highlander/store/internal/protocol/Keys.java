@@ -1,6 +1,5 @@
 package dev.highlander.store.internal.protocol;
 
-import dev.highlander.lock.Loss;
 import dev.highlander.spi.Moment;
 import dev.highlander.store.internal.protocol.Contest.Tenure;
 import java.util.Comparator;
@@ -15,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for keys: trust, take and release. Only a view grants or extends a hold; a reply never does.
+ * The rules for keys: take, grant and release. Only a view grants a hold; a reply never does.
  *
  * <p>This class is not final, so that tests can drop each rule.
  */
@@ -23,7 +22,10 @@ class Keys {
     /** Another elector's own lease is obeyed up to this length. */
     private static final long LONGEST_FOREIGN_SECONDS = 86_400;
 
+    final Holds holds;
+
     private final StoreRules rules;
+    private final String namespace;
     private final View view;
     private final WriteFactory writes;
     private final StepActions actions;
@@ -33,10 +35,22 @@ class Keys {
     private final Map<String, Contest> contests;
 
     private final Map<Long, Contest> byClaim = new HashMap<>();
-    private final Map<Long, Contest> byHold = new HashMap<>();
     private long lastHold;
 
     Keys(StoreRules rules, Identity identity, View view, WriteFactory writes, StepActions actions, Deaths deaths) {
+        this(rules, identity, view, writes, actions, deaths, new Holds(rules, view, writes, actions));
+    }
+
+    Keys(
+            StoreRules rules,
+            Identity identity,
+            View view,
+            WriteFactory writes,
+            StepActions actions,
+            Deaths deaths,
+            Holds holds) {
+        this.holds = holds;
+        this.namespace = identity.namespace().name();
         this.rules = rules;
         this.view = view;
         this.writes = writes;
@@ -67,10 +81,9 @@ class Keys {
 
     /** The child of this hold is down, or was never started. */
     void released(long hold, boolean neverRan, long now) {
-        Contest contest = byHold.remove(hold);
-        if (contest != null) {
-            Tenure held = Objects.requireNonNull(contest.held);
-            held.life.holds--;
+        Tenure held = holds.remove(hold);
+        if (held != null) {
+            Contest contest = held.contest;
             contest.held = null;
             contest.notStarted = neverRan ? held.token : 0;
             contest.leftUntil = now + rules.turn();
@@ -80,70 +93,8 @@ class Keys {
         }
     }
 
-    boolean holdsAny() {
-        return !byHold.isEmpty();
-    }
-
     boolean wantsAnyOf(String life) {
         return view.keysOf(life).stream().anyMatch(contests::containsKey);
-    }
-
-    void loseAll(Loss why) {
-        contests.values().forEach(contest -> lose(contest.held, why));
-    }
-
-    private void lose(@Nullable Tenure held, Loss why) {
-        if (held != null && !held.isLost) {
-            held.isLost = true;
-            actions.add(new Action.Lose(held.id, why));
-        }
-    }
-
-    /** Extends each hold that the view shows, and loses the others. The view must show {@code life} as alive. */
-    void check(Life life, Moment now) {
-        for (Contest contest : contests.values()) {
-            Tenure held = contest.held;
-            if (held == null || held.isLost) {
-                continue;
-            }
-            Reading key = view.get(contest.name);
-            if (!shows(key, held)) {
-                lose(held, Loss.REVOKED);
-                continue;
-            }
-            Moment from = trustFrom(contest, key, life, now);
-            if (from != null && from.at() > held.from.at()) {
-                held.from = from;
-                actions.add(new Action.Extend(held.id, from));
-            }
-            if (contest.isShared && key != null) {
-                renew(key, now);
-            }
-        }
-    }
-
-    boolean shows(@Nullable Reading key, Tenure held) {
-        return key != null && key.life().equals(held.life.name) && key.token() == held.token;
-    }
-
-    /** Another elector looks only at the key, so trust in a shared key counts from the older of both writes. */
-    @Nullable
-    Moment trustFrom(Contest contest, @Nullable Reading key, Life life, Moment now) {
-        Moment beat = life.confirmed;
-        if (!contest.isShared || beat == null || key == null) {
-            return beat;
-        }
-        Moment renewed = writes.sent(key);
-        return renewed == null ? null : renewed.at() < beat.at() ? rules.trustFrom(renewed, now) : beat;
-    }
-
-    /** A renewal is as urgent as a heartbeat, so it waits for no other write. */
-    private void renew(Reading key, Moment now) {
-        Moment renewed = writes.sent(key);
-        long due = renewed == null ? 0 : renewed.at() + rules.lease().heartbeat();
-        if (actions.hasCome(due, now.at()) && actions.mayRepeat(key.name(), key, now.at())) {
-            actions.write(writes.renewal(key, now), key);
-        }
     }
 
     /** Grants the keys that this life has taken, and takes those that it may. */
@@ -173,17 +124,16 @@ class Keys {
     }
 
     private void grant(Contest contest, Reading key, Life life, Moment now) {
-        Moment from = trustFrom(contest, key, life, now);
+        Moment from = holds.trustFrom(contest, key, life, now);
         if (from == null || !isGrantable(contest, key)) {
             return;
         }
-        Tenure held = new Tenure(++lastHold, contest.claims.element(), life, key.token(), from);
-        life.holds++;
+        Tenure held = new Tenure(++lastHold, contest, key, from);
         contest.held = held;
         contest.firstTaken = 0;
         contest.lastGranted = key.token();
         contest.wasUnsealed = false;
-        byHold.put(held.id, contest);
+        holds.add(held, life);
         OptionalLong previous = key.previous() == 0 ? OptionalLong.empty() : OptionalLong.of(key.previous());
         actions.add(new Action.Grant(held.claim, held.id, held.token, previous, from));
     }
@@ -220,12 +170,23 @@ class Keys {
     private boolean standsStill(Contest contest, Reading key, long now) {
         long foreign =
                 contest.isShared ? Math.min(key.content().seconds(), LONGEST_FOREIGN_SECONDS) * 1_000_000_000L : 0;
-        long until = key.seenAt() + rules.stillAfter(Math.max(Math.max(view.longestLease(), key.lease()), foreign));
+        long until = Math.max(key.seenAt() + rules.stillAfter(foreign), view.leases.stillAt(key, usersOf(contest)));
+        // An elector that releases the key writes an empty holder and a duration of one second.
+        if (foreign > 0
+                && foreign < rules.lease().settle()
+                && !key.content().holder().isEmpty()) {
+            actions.add(new Action.ShortLease(contest.key, key.content().seconds()));
+        }
         if (!contest.wasUnsealed && until > now) {
             contest.wasUnsealed = true;
             actions.add(new Action.Unsealed(contest.key, until));
         }
         return actions.hasCome(until, now);
+    }
+
+    /** The namespace whose nodes may have held a key. */
+    String usersOf(Contest contest) {
+        return contest.isShared || contest.isNumeric ? SeenLeases.ALL : namespace;
     }
 
     private void take(Contest contest, Reading key, Life life, Moment now) {
@@ -255,7 +216,8 @@ class Keys {
 
     boolean mayRelease(@Nullable Contest contest, Reading key, Life life, Moment now) {
         return contest == null
-                || (contest.held == null && (!isGrantable(contest, key) || trustFrom(contest, key, life, now) == null));
+                || (contest.held == null
+                        && (!isGrantable(contest, key) || holds.trustFrom(contest, key, life, now) == null));
     }
 
     /** Forgets the keys that this node neither wants nor has. */

@@ -27,8 +27,10 @@ final class Life {
     /** When the latest heartbeat that was answered has to be in the view. */
     long showsBy = Long.MAX_VALUE;
 
-    /** The holds that are not released, including lost ones. */
-    int holds;
+    /** Whether the latest list was asked for after the creation was answered. */
+    boolean precedesList;
+    /** Whether such a list has arrived. A view that lacks the record then shows that it has vanished. */
+    boolean isListed;
 
     Life(String id, Moment began) {
         this.id = id;

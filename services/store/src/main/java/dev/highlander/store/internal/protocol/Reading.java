@@ -3,6 +3,7 @@ package dev.highlander.store.internal.protocol;
 import dev.highlander.lock.Lease;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
+import java.util.Set;
 
 /**
  * The record of a life or a key, as the protocol reads it. Anybody may have edited it, so only a sealed record proves anything.
@@ -49,6 +50,11 @@ public record Reading(Item item, boolean isSealed, long seenAt) {
     public String life() {
         String id = content().fact(LIFE);
         return isSealed && !id.isEmpty() ? RecordNames.ofLife(id) : "";
+    }
+
+    /** Whether this key is as a node creates it. An edited or copied key has more facts, or fewer. */
+    boolean isNew() {
+        return content().holder().isEmpty() && content().facts().keySet().equals(Set.of(KEY, NAMESPACE));
     }
 
     public boolean isOver() {

@@ -16,6 +16,7 @@ final class StepActions {
     private final Map<String, Attempt> attempts = new HashMap<>();
     private long pausedUntil;
     private long wakeAt;
+    private boolean isInAHurry;
 
     /** A write to one version of a record. It is not repeated before {@code again}, because the view lags behind the reply. */
     private record Attempt(@Nullable Reading about, long again) {}
@@ -71,7 +72,20 @@ final class StepActions {
 
     void answered(String name, long now) {
         inFlight.remove(name);
-        attempts.computeIfPresent(name, (any, last) -> new Attempt(last.about, now + rules.patience()));
+        attempts.computeIfPresent(name, (any, last) -> new Attempt(last.about, now + patience()));
+    }
+
+    /** A node hurries while it can still save an interrupted hold. */
+    void hurry(boolean hurries) {
+        isInAHurry = hurries;
+    }
+
+    boolean isInAHurry() {
+        return isInAHurry;
+    }
+
+    long patience() {
+        return isInAHurry ? rules.patienceInAHurry() : rules.patience();
     }
 
     /** Holds back all writes but heartbeats. */

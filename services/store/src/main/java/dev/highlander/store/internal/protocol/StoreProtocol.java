@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Decides which keys one node holds, in a store that can compare and set a record. Events and the time go in, actions come out. Call
  * {@link #step} after events, and at {@link #wakeAt}. The rules are in {@code proof/spec/record.md}.
  *
- * <p>This class has the rules for lives and views, {@link Keys} has those for keys, and {@link Deaths} those for certificates. It is
- * not final, so that tests can drop each rule.
+ * <p>This class has the rules for lives and views, {@link Keys} and {@link Holds} have those for keys, and {@link Deaths} those for
+ * certificates. It is not final, so that tests can drop each rule.
  */
 public class StoreProtocol {
     private static final long NEVER = Long.MAX_VALUE;
@@ -29,6 +29,7 @@ public class StoreProtocol {
     private final StepActions actions;
     private final Deaths deaths;
     private final Keys keys;
+    private final Holds holds;
     private final Mail mail = new Mail();
 
     private long viewNumber;
@@ -66,6 +67,7 @@ public class StoreProtocol {
         this.actions = new StepActions(rules);
         this.deaths = deathRules.apply(actions);
         this.keys = keyRules.of(rules, identity, view, writes, actions, deaths);
+        this.holds = keys.holds;
     }
 
     interface KeyRules {
@@ -129,6 +131,9 @@ public class StoreProtocol {
             hear(items);
             isListing = false;
             hasListed = true;
+            if (life != null) {
+                life.isListed = life.precedesList;
+            }
         }
     }
 
@@ -155,9 +160,12 @@ public class StoreProtocol {
     /** The store no longer reports changes. A view that has worked is followed again at once. */
     public void viewEnded(long number, long now) {
         if (number == viewNumber) {
+            if (isListing) {
+                holds.interruptAll();
+            }
             followAt = isListing
-                    ? now + rules.patience()
-                    : Math.min(followAt, Math.max(now, followedAt + rules.patience()));
+                    ? now + actions.patience()
+                    : Math.min(followAt, Math.max(now, followedAt + actions.patience()));
             failedWhileClosing |= isClosing && isListing;
             isListing = false;
         }
@@ -170,10 +178,10 @@ public class StoreProtocol {
         if (present != null && present.name.equals(write.name())) {
             if (result.isPresent()) {
                 present.latest = result.get();
-                present.showsBy = Math.min(present.showsBy, now + rules.patience());
+                present.showsBy = Math.min(present.showsBy, now + actions.patience());
                 mail.written();
             } else {
-                notWritten(present, now);
+                notWritten(present, actions.patience(), now);
             }
         } else {
             endedReplied(write, result);
@@ -198,23 +206,24 @@ public class StoreProtocol {
     /** Answers a write whose outcome is unknown. {@code pause} is the time for which the store wants no more requests. */
     public void failed(Action.Write write, long pause, long now) {
         actions.answered(write.name(), now);
-        actions.pause(now + Math.max(rules.patience(), pause));
+        actions.pause(now + Math.max(actions.patience(), pause));
         failedWhileClosing |= isClosing;
         Life present = life;
         if (present != null && present.name.equals(write.name())) {
-            notWritten(present, now);
+            holds.interruptAll();
+            notWritten(present, pause > 0 ? rules.patience() : actions.patience(), now);
         }
     }
 
     /** A creation without a reply is never repeated under the same id, because its birth would be unknown. */
-    private void notWritten(Life present, long now) {
+    private void notWritten(Life present, long wait, long now) {
         if (present.latest == null) {
             life = null;
-            createAt = now + rules.patience();
+            createAt = now + wait;
         } else {
-            present.beatAt = Math.min(present.beatAt, now + rules.patience());
+            present.beatAt = Math.min(present.beatAt, now + wait);
             present.textsAt = present.beatAt;
-            followAt = Math.min(followAt, Math.max(now, followedAt + rules.patience()));
+            followAt = Math.min(followAt, Math.max(now, followedAt + wait));
         }
     }
 
@@ -222,6 +231,7 @@ public class StoreProtocol {
 
     public List<Action> step(Moment now) {
         actions.beginStep(now.at());
+        holds.expire(now);
         Life present = life;
         if (present != null && present.latest != null) {
             check(present, now);
@@ -247,13 +257,14 @@ public class StoreProtocol {
             followedAt = now;
             if (present != null) {
                 present.showsBy = NEVER;
+                present.precedesList = present.latest != null;
             }
             actions.add(new Action.Follow(++viewNumber));
         }
     }
 
     private void begin(Moment now) {
-        if (hasListed && !isListing && followAt == NEVER && !isClosing && actions.hasCome(createAt, now.at())) {
+        if (hasListed && !isListing && followAt == NEVER && needsLife() && actions.hasCome(createAt, now.at())) {
             Life next = new Life(ids.get(), now);
             next.beatAt = now.at() + rules.lease().heartbeat();
             life = next;
@@ -261,16 +272,26 @@ public class StoreProtocol {
         }
     }
 
+    /** A node that closes still takes its keys back, because their children may need long for an orderly stop. */
+    private boolean needsLife() {
+        return !isClosing || actions.isInAHurry();
+    }
+
     /** Ends the life, or extends its holds by the latest heartbeat in the view. */
     private void check(Life present, Moment now) {
         Reading reading = view.get(present.name);
         if (hasExpired(present, now)) {
-            end(present, Loss.EXPIRED, now);
+            holds.loseAll(Loss.EXPIRED);
+            end(present, now);
         } else if (reading != null && isAlive(present, reading)) {
             confirm(present, reading, now);
-            keys.check(present, now);
-        } else if (reading != null || present.confirmed != null) {
-            end(present, Loss.REVOKED, now);
+            holds.check(present, now);
+        } else if (reading != null && reading.isOver()) {
+            holds.loseAll(Loss.REVOKED);
+            end(present, now);
+        } else if (reading != null || present.confirmed != null || present.isListed) {
+            holds.missAll(now);
+            end(present, now);
         }
     }
 
@@ -301,18 +322,14 @@ public class StoreProtocol {
 
     /** Whether a child that starts now would not have to be stopped at once. */
     private boolean isFresh(Life present, Moment now) {
-        long enough = rules.lease().nanos()
-                - rules.lease().stopBudget()
-                - rules.lease().margin();
-        return present.confirmed != null && !actions.hasCome(present.confirmed.deadBy(enough, now.leap()), now.at());
+        return present.confirmed != null && !actions.hasCome(rules.stopsAt(present.confirmed, now), now.at());
     }
 
-    private void end(Life present, Loss why, Moment now) {
-        keys.loseAll(why);
+    private void end(Life present, Moment now) {
         mail.clear();
         ended.add(present);
         life = null;
-        followAt = isClosing ? followAt : Math.min(followAt, now.at());
+        followAt = needsLife() ? Math.min(followAt, now.at()) : followAt;
     }
 
     private void act(Life present, Item latest, Moment now) {
@@ -322,7 +339,7 @@ public class StoreProtocol {
             String said = mail.post(now.at(), now.at() - rules.lease().heartbeat() / 2);
             actions.write(writes.heartbeat(present, latest, said, now), null);
         }
-        boolean leaves = isClosing && !keys.holdsAny();
+        boolean leaves = isClosing && holds.isEmpty();
         // A text may name the next holder, so it has to arrive before the key is free. One "over" frees many keys.
         if (!mail.isPending() && !(leaves && view.keysOf(present.name).size() > StoreRules.MOST_WRITES)) {
             keys.release(present, now);
@@ -335,7 +352,7 @@ public class StoreProtocol {
         }
         keys.tidy(present);
         if (leaves && !actions.isWriting()) {
-            end(present, Loss.DISCONNECTED, now);
+            end(present, now);
         }
     }
 
@@ -345,9 +362,7 @@ public class StoreProtocol {
             if (other.name().equals(present.name)) {
                 continue;
             }
-            // An edit may have shortened the lease.
-            long still =
-                    rules.stillAfter(other.isSealed() ? other.lease() : Math.max(other.lease(), view.longestLease()));
+            long still = view.leases.stillAt(other) - other.seenAt();
             long age = now.wallMicros() - other.content().written(); // a node may not live long enough to count
             boolean isOld = other.content().written() > 0 && age > (other.isOver() ? still / 1000 : DAY_MICROS);
             boolean standsStill = actions.hasCome(other.seenAt() + still, now.at());
@@ -382,7 +397,7 @@ public class StoreProtocol {
     }
 
     boolean isDown(Life old) {
-        return old.holds == 0;
+        return !holds.restOn(old);
     }
 
     public long wakeAt() {
@@ -404,6 +419,6 @@ public class StoreProtocol {
 
     /** Whether the node has closed, and has nothing more to write. */
     public boolean isFinished() {
-        return isClosing && !keys.holdsAny() && (failedWhileClosing || (life == null && ended.isEmpty()));
+        return isClosing && holds.isEmpty() && (failedWhileClosing || (life == null && ended.isEmpty()));
     }
 }

@@ -22,9 +22,20 @@ public class StoreRules {
     static final int MOST_WRITES = 8;
 
     private final Lease lease;
+    private final boolean stopsOnOutage;
 
     public StoreRules(Lease lease) {
+        this(lease, false);
+    }
+
+    public StoreRules(Lease lease, boolean stopsOnOutage) {
         this.lease = lease;
+        this.stopsOnOutage = stopsOnOutage;
+    }
+
+    /** Whether a hold is lost as soon as one of its records is missing. */
+    final boolean stopsOnOutage() {
+        return stopsOnOutage;
     }
 
     public final Lease lease() {
@@ -36,6 +47,16 @@ public class StoreRules {
         return Math.min(lease.margin(), 1_000_000_000L);
     }
 
+    /** The same while a hold is interrupted. An outage of 0.3 leases may leave only 0.1 leases to take a key back. */
+    final long patienceInAHurry() {
+        return Math.min(lease.nanos() / 50, patience());
+    }
+
+    /** When the stop of a child has to begin, if its trust counts from {@code from}. */
+    final long stopsAt(Moment from, Moment now) {
+        return from.deadBy(lease.nanos() - lease.stopBudget() - lease.margin(), now.leap());
+    }
+
     /** A node leaves a key that it has released to the others for this long. */
     final long turn() {
         return Math.min(lease.margin(), 100_000_000L);
@@ -44,6 +65,11 @@ public class StoreRules {
     /** A version <em>stands still</em> after this time. All trust that rests on it has ended by then. */
     public long stillAfter(long leaseNanos) {
         return leaseNanos / 4 * 5;
+    }
+
+    /** How long the lease of a life still counts after its record has vanished. */
+    long countsFor(long leaseNanos) {
+        return stillAfter(leaseNanos);
     }
 
     /** Binds a content to its record. The time of the write is part of it, because another elector changes little else. */

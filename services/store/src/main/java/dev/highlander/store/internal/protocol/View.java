@@ -13,15 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The lives and keys of the store as they were at one moment, and how long each version has been known. */
 final class View {
+    final SeenLeases leases;
+
     private final StoreRules rules;
     private final Map<String, Reading> lives = new LinkedHashMap<>();
     private final Map<String, Reading> keys = new HashMap<>();
     private final Map<String, Set<String>> keysOfLife = new HashMap<>();
-    private long longestLease;
 
     View(StoreRules rules) {
         this.rules = rules;
-        this.longestLease = rules.lease().nanos();
+        this.leases = new SeenLeases(rules);
     }
 
     void all(List<Item> items, long now) {
@@ -32,6 +33,7 @@ final class View {
     }
 
     void changed(List<Item> items, Collection<String> deleted, long now) {
+        deleted.stream().filter(lives::containsKey).forEach(life -> leases.vanished(life, now));
         deleted.forEach(this::remove);
         for (Item item : items) {
             Reading known = get(item.name());
@@ -40,6 +42,23 @@ final class View {
                 add(rules.read(item, now));
             }
         }
+        for (Item item : items) {
+            Reading life = lives.get(item.name());
+            if (life != null) {
+                leases.saw(life, namespaceOf(life));
+            }
+        }
+    }
+
+    /** A stand-in has no namespace, but the keys that name it do. */
+    private String namespaceOf(Reading life) {
+        return life.namespace().isEmpty()
+                ? keysOf(life.name()).stream()
+                        .findAny()
+                        .map(keys::get)
+                        .map(Reading::namespace)
+                        .orElse(SeenLeases.ALL)
+                : life.namespace();
     }
 
     private static boolean isSame(Item one, Item other) {
@@ -55,9 +74,6 @@ final class View {
             keysOfLife
                     .computeIfAbsent(reading.life(), any -> new LinkedHashSet<>())
                     .add(reading.name());
-        }
-        if (isLife && !reading.isVisitor() && !reading.isOver()) {
-            longestLease = Math.max(longestLease, reading.lease());
         }
     }
 
@@ -82,10 +98,5 @@ final class View {
     /** The names of the keys that are sealed to a life. */
     Set<String> keysOf(String life) {
         return keysOfLife.getOrDefault(life, Set.of());
-    }
-
-    /** The longest lease of this node and of all lives that it has seen. A record without a seal may belong to any of them. */
-    long longestLease() {
-        return longestLease;
     }
 }

@@ -71,6 +71,13 @@ final class WriteFactory {
         return sealed(old.item(), content(holder(life), now.wallMicros(), facts, now));
     }
 
+    /** Repeats a take for {@code life}, with the same token and the same announcement. */
+    Replace takeBack(Reading old, Content taken, Life life, Moment now) {
+        Map<String, String> facts = new HashMap<>(taken.facts());
+        facts.put(Reading.LIFE, life.id);
+        return sealed(old.item(), content(holder(life), taken.since(), facts, now));
+    }
+
     Replace renewal(Reading old, Moment now) {
         Content held = old.content();
         return sealed(old.item(), content(held.holder(), held.since(), held.facts(), now));

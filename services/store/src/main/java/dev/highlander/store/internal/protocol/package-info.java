@@ -2,7 +2,7 @@
  * The record protocol: decides who holds a key. It has no threads, no I/O and no clock.
  *
  * <p>It works on any store that can compare and set a record, and {@code proof/spec/record.md} specifies it.
- * {@code StoreProtocol} and {@code Keys} decide by the {@code StoreRules}. {@code StoreSession} calls them on its work
+ * {@code StoreProtocol}, {@code Keys} and {@code Holds} decide by the {@code StoreRules}. {@code StoreSession} calls them on its work
  * thread, and carries out each {@code Action}.
  *
  * <p>A key changes hands like this:

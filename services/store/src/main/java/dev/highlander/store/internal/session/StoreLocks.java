@@ -47,6 +47,7 @@ public final class StoreLocks implements Locks {
             Node node,
             Identity identity,
             Guarantee guarantee,
+            StoreRules rules,
             Function<Key, Optional<String>> sharedNames,
             Time time,
             Site site) {
@@ -56,8 +57,7 @@ public final class StoreLocks implements Locks {
         this.sharedNames = sharedNames;
         this.time = time;
         this.where = site.name();
-        this.session =
-                new StoreSession(store, new StoreRules(guarantee.lease().orElseThrow()), node, identity, time, site);
+        this.session = new StoreSession(store, rules, node, identity, time, site);
     }
 
     @Override

@@ -201,6 +201,9 @@ final class StoreSession {
             claimants.granted(grant.claim(), grant.hold(), grant.token(), grant.previous(), trust, time.nanos());
         } else if (action instanceof Action.Extend extend) {
             Optional.ofNullable(claimants.trust(extend.hold())).ifPresent(trust -> trust.extend(extend.from()));
+            claimants.confirmed(extend.hold());
+        } else if (action instanceof Action.Interrupt interrupt) {
+            claimants.interrupted(interrupt.hold());
         } else if (action instanceof Action.Lose lose) {
             claimants.lost(lose.hold(), lose.why());
         } else if (action instanceof Action.Confirmed beat) {

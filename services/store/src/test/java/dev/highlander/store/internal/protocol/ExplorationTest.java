@@ -50,6 +50,9 @@ final class ExplorationTest {
     static Stream<List<Strike>> two_faults() {
         return Stream.of(
                 KILL_AFTER_A_WITHDRAWAL,
+                List.of(new Strike(Move.ALL_IS_LOST, 0, 0), new Strike(Move.IS_KILLED, 0, 0)),
+                List.of(new Strike(Move.ALL_IS_LOST, 0, 0), new Strike(Move.ALL_IS_LOST, 0, 0)),
+                List.of(new Strike(Move.ALL_IS_LOST, 0, 0), new Strike(WRITE_IS_LATE, 0, 0)),
                 List.of(new Strike(WRITE_IS_LATE, 0, 0), new Strike(Move.IS_KILLED, 0, 1)),
                 List.of(new Strike(IS_CUT_OFF, 0, 0), new Strike(DELETION, 0, 1)),
                 List.of(new Strike(Move.FREEZES, 0, 0), new Strike(DELETION, 0, 0)),

@@ -45,6 +45,7 @@ final class ExploreWorld implements Search.World<int[]> {
         IS_KILLED,
         WITHDRAWS_ITS_TASK,
         DELETION,
+        ALL_IS_LOST,
         EDIT;
 
         static Set<Move> faults() {
@@ -255,6 +256,11 @@ final class ExploreWorld implements Search.World<int[]> {
     /** An edit makes a key look free, and gives a run a tiny lease. */
     private void tamper(int[] from, Move kind, Search.Next<int[]> next) {
         SimRecords present = records.get(from[RECORDS]);
+        if (kind == Move.ALL_IS_LOST) {
+            int[] to = struck(from);
+            to[RECORDS] = records.of(SimRecords.NONE);
+            offer(kind, 0, 0, to, next);
+        }
         int i = 0;
         for (Item item : present.items().values()) {
             if (kind == Move.DELETION) {
@@ -368,7 +374,7 @@ final class ExploreWorld implements Search.World<int[]> {
             int n = move / 10 % 10;
             lines.add(
                     switch (kind) {
-                        case TIME_PASSES -> kind.toString();
+                        case TIME_PASSES, ALL_IS_LOST -> kind.toString();
                         case DELETION, EDIT ->
                             kind + " of "
                                     + List.copyOf(records.get(from[RECORDS])

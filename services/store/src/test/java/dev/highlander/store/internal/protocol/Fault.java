@@ -27,11 +27,23 @@ enum Fault {
     DELETE_KEY,
     DELETE_RUN,
     DELETE_ALL,
+    /** A key is deleted just before a creation arrives, so that even a late one succeeds. */
+    DELETE_BEFORE_CREATION,
+    /** All records are lost, a node is cut off as soon as it sees that, and they are lost again when it returns. Releases are late. */
+    DELETE_AROUND_A_CUT,
     EDIT_KEY,
     EDIT_RUN,
     /** The store returns to a backup, and is unreachable for 1.25 leases. */
     RESTORE,
+    /** The store refuses all requests for up to 0.7 leases, often twice in a row. It loses its records if {@link #DELETE_ALL} is on. */
+    OUTAGE,
+    /** Some nodes never take a key back, like those of 0.3.0. */
+    STOP_ON_OUTAGE,
     DIFFERENT_LEASES,
+    /** The keys are numbers, and each node has a namespace of its own. */
+    NUMERIC_KEYS,
+    /** A node of another namespace has a much longer lease, which no named key may wait for. */
+    NEIGHBOUR,
     /** An elector of another library shares the only key. */
     FOREIGN_ELECTOR,
     /** The store is a {@link SimRedis}. Its primary is cut off and replaced, or restarts from an old dump. */
@@ -58,10 +70,22 @@ enum Fault {
             }
             case 2 -> {
                 faults.add(DIFFERENT_LEASES);
-                faults.removeAll(Set.of(FAILOVER, FOREIGN_ELECTOR, EDIT_RUN, DELETE_ALL));
-                faults.removeAll(random.nextBoolean() ? Set.of(DELETE_RUN) : Set.of(DELETE_KEY, EDIT_KEY));
+                faults.removeAll(Set.of(FAILOVER, FOREIGN_ELECTOR, EDIT_RUN));
+                faults.removeAll(
+                        switch (random.nextInt(3)) {
+                            case 0 -> Set.of(DELETE_ALL, DELETE_RUN);
+                            case 1 -> Set.of(DELETE_ALL, DELETE_KEY, EDIT_KEY);
+                            default ->
+                                Set.of(DELETE_RUN, KILL, CLOSE); // a new node has not seen the lives that were lost
+                        });
             }
             default -> faults.removeAll(Set.of(FAILOVER, FOREIGN_ELECTOR, DIFFERENT_LEASES));
+        }
+        if (faults.contains(NUMERIC_KEYS) || faults.contains(FOREIGN_ELECTOR)) {
+            faults.remove(NEIGHBOUR);
+        }
+        if (!faults.containsAll(Set.of(DELETE_KEY, DELETE_ALL))) {
+            faults.removeAll(Set.of(DELETE_BEFORE_CREATION, DELETE_AROUND_A_CUT));
         }
         return faults;
     }

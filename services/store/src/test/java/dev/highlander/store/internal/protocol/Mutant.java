@@ -2,14 +2,19 @@ package dev.highlander.store.internal.protocol;
 
 import static dev.highlander.store.internal.protocol.Fault.CERTIFICATES;
 import static dev.highlander.store.internal.protocol.Fault.CUT;
+import static dev.highlander.store.internal.protocol.Fault.DELETE_ALL;
+import static dev.highlander.store.internal.protocol.Fault.DELETE_AROUND_A_CUT;
+import static dev.highlander.store.internal.protocol.Fault.DELETE_BEFORE_CREATION;
 import static dev.highlander.store.internal.protocol.Fault.DELETE_KEY;
 import static dev.highlander.store.internal.protocol.Fault.DELETE_RUN;
+import static dev.highlander.store.internal.protocol.Fault.DIFFERENT_LEASES;
 import static dev.highlander.store.internal.protocol.Fault.EDIT_KEY;
 import static dev.highlander.store.internal.protocol.Fault.FAILOVER;
 import static dev.highlander.store.internal.protocol.Fault.FOREIGN_ELECTOR;
 import static dev.highlander.store.internal.protocol.Fault.KILL;
 import static dev.highlander.store.internal.protocol.Fault.KILL_GUARD;
 import static dev.highlander.store.internal.protocol.Fault.LATE_WRITES;
+import static dev.highlander.store.internal.protocol.Fault.NUMERIC_KEYS;
 import static dev.highlander.store.internal.protocol.Fault.OLD_VIEWS;
 import static dev.highlander.store.internal.protocol.Fault.REPLICA_RETURNS;
 import static dev.highlander.store.internal.protocol.Fault.RESTORE;
@@ -35,29 +40,39 @@ import java.util.function.Supplier;
 enum Mutant {
     // Mistakes of the store: see SimRecords and SimStore.
     VERSIONS_REPEAT(1, LATE_WRITES, DELETE_KEY),
-    TORN_VIEW(10, DELETE_KEY),
+    TORN_VIEW(11, DELETE_KEY),
     BEAT_CREATES(0),
     TAKE_UNCONDITIONAL(1, LATE_WRITES),
     FENCE_UNCONDITIONAL(12, ROVING_CUT),
     // Mistakes of the protocol: see below.
-    NO_SEAL(4, EDIT_KEY),
+    NO_SEAL(1, EDIT_KEY),
     SEAL_WITHOUT_TIME(13, FOREIGN_ELECTOR),
     BEAT_IGNORES_OVER(0),
     HEARTBEAT_ALONE(6, DELETE_KEY),
-    TRUST_FROM_RECEIPT(56, OLD_VIEWS, CUT),
+    TRUST_FROM_RECEIPT(16, OLD_VIEWS, CUT),
     RUN_REVIVES(21, CUT, RESTORE),
     OVER_EARLY(1, WALL_JUMP),
-    TOKEN_PLUS_ONE(9, DELETE_KEY),
+    TOKEN_PLUS_ONE(12, DELETE_KEY),
     RELEASE_EARLY(1, WITHDRAW),
     TOKEN_RUNS_AGAIN(1, LATE_WRITES),
     WAITS_ONE_LEASE(11, CUT),
     ABSENCE_FREES(1, DELETE_RUN),
     NEW_KEY_IS_FREE(1, DELETE_KEY),
     SHARED_NOT_RENEWED(1, FOREIGN_ELECTOR),
+    // Mistakes with the leases of other nodes.
+    OWN_LEASE_ONLY(33, DIFFERENT_LEASES, DELETE_KEY, CUT),
+    NUMERIC_KEY_IGNORES_NEIGHBOURS(76, DIFFERENT_LEASES, NUMERIC_KEYS, DELETE_KEY, CUT),
+    VANISHED_LEASE_IS_FORGOTTEN(10, DIFFERENT_LEASES, DELETE_ALL, CUT),
+    // Mistakes in taking a key back.
+    CREATES_SEALED(9, DELETE_KEY, DELETE_BEFORE_CREATION, LATE_WRITES),
+    SEALS_AFTER_DEADLINE(236, DELETE_AROUND_A_CUT),
+    OVER_FORGETS_MOVE(1, DELETE_RUN, WALL_JUMP),
+    TAKE_BACK_EXTENDS(153, DELETE_KEY, LATE_WRITES),
+    TAKE_BACK_ANNOUNCES_ANEW(3, CERTIFICATES, KILL, DELETE_KEY),
     // Mistakes with certificates of death: see below, SimNode and SimRecords.
     ANNOUNCES_EVERY_CLAIM(1, CERTIFICATES, KILL),
     GRANT_IGNORES_ANNOUNCEMENT(13, CERTIFICATES, KILL, WITHDRAW),
-    GRANT_IGNORES_NEW_GUARD(273, CERTIFICATES, KILL, KILL_GUARD, LATE_WRITES),
+    GRANT_IGNORES_NEW_GUARD(173, CERTIFICATES, KILL, KILL_GUARD, LATE_WRITES),
     SEAL_WITHOUT_ANNOUNCEMENT(1, CERTIFICATES, KILL, EDIT_KEY),
     GUARD_ALONE_IS_ENOUGH(1, CERTIFICATES, KILL_GUARD),
     NODE_ALONE_IS_ENOUGH(4, CERTIFICATES, KILL, KILL_GUARD),
@@ -65,7 +80,7 @@ enum Mutant {
     CERTIFICATE_OUTLIVES_ITS_TERM(1, CERTIFICATES, KILL),
     CERTIFICATE_ENDS_RUN(10, CERTIFICATES, KILL),
     CERTIFICATE_FREES_UNSEALED_KEY(1, CERTIFICATES, KILL, EDIT_KEY),
-    CERTIFICATE_FREES_NEW_KEY(56, CERTIFICATES, KILL, DELETE_KEY, OLD_VIEWS),
+    CERTIFICATE_FREES_NEW_KEY(96, CERTIFICATES, KILL, DELETE_KEY, OLD_VIEWS),
     // Mistakes with replicas: see SimRedis.
     NO_FORGETTING(1, FAILOVER),
     NO_FORGETTING_WHEN_A_REPLICA_ATTACHES(1, FAILOVER, REPLICA_RETURNS),
@@ -73,7 +88,7 @@ enum Mutant {
     WAIT_ON_A_NEW_CONNECTION(2, FAILOVER),
     CONNECTION_OUTLIVES_A_SHORT_WAIT(1, FAILOVER),
     NO_PROOF_OF_THE_GENERATION(2, FAILOVER),
-    READ_OUT_OF_TURN(21, FAILOVER),
+    READ_OUT_OF_TURN(24, FAILOVER),
     // Mistakes of an operator, which the stated conditions exclude.
     QUICK_RESTORE(1, RESTORE),
     MORE_SERVERS_THAN_STATED(10, FAILOVER),
@@ -124,12 +139,20 @@ enum Mutant {
             }
 
             @Override
+            long countsFor(long leaseNanos) {
+                return mistakes.contains(VANISHED_LEASE_IS_FORGOTTEN) ? 0 : super.countsFor(leaseNanos);
+            }
+
+            @Override
             String seal(String name, String birth, Content content) {
                 long written = mistakes.contains(SEAL_WITHOUT_TIME) ? 0 : content.written();
                 Content covered = mistakes.contains(SEAL_WITHOUT_ANNOUNCEMENT)
                         ? SimRecords.edited(content, Reading.ANNOUNCEMENT, "")
                         : content;
-                return super.seal(name, birth, new Content(content.holder(), 0, written, 0, covered.facts()));
+                return super.seal(
+                        name,
+                        mistakes.contains(CREATES_SEALED) ? "" : birth,
+                        new Content(content.holder(), 0, written, 0, covered.facts()));
             }
 
             @Override
@@ -153,15 +176,25 @@ enum Mutant {
 
     private static StoreProtocol.KeyRules keys(Set<Mutant> mistakes) {
         return (rules, identity, view, writes, actions, deaths) ->
-                new Keys(rules, identity, view, writes, actions, deaths) {
+                new Keys(
+                        rules,
+                        identity,
+                        view,
+                        writes,
+                        actions,
+                        deaths,
+                        holds(mistakes, rules, view, writes, actions, deaths)) {
                     @Override
                     void claim(long claim, String name, String key, boolean isShared) {
                         super.claim(claim, name, key, isShared && !mistakes.contains(SHARED_NOT_RENEWED));
                     }
 
                     @Override
-                    boolean shows(Reading key, Contest.Tenure held) {
-                        return mistakes.contains(HEARTBEAT_ALONE) || super.shows(key, held);
+                    String usersOf(Contest contest) {
+                        if (mistakes.contains(NUMERIC_KEY_IGNORES_NEIGHBOURS)) {
+                            return identity.namespace().name();
+                        }
+                        return mistakes.contains(OWN_LEASE_ONLY) ? "nobody" : super.usersOf(contest);
                     }
 
                     @Override
@@ -187,6 +220,47 @@ enum Mutant {
                                 || (mistakes.contains(RELEASE_EARLY) && contest.claims.isEmpty());
                     }
                 };
+    }
+
+    private static Holds holds(
+            Set<Mutant> mistakes,
+            StoreRules rules,
+            View view,
+            WriteFactory writes,
+            StepActions actions,
+            Deaths deaths) {
+        return new Holds(rules, view, writes, actions) {
+            @Override
+            boolean shows(Reading key, Contest.Tenure held, Life life) {
+                return mistakes.contains(HEARTBEAT_ALONE) || super.shows(key, held, life);
+            }
+
+            @Override
+            boolean isInTime(Contest.Tenure held, Moment now) {
+                return mistakes.contains(SEALS_AFTER_DEADLINE) || super.isInTime(held, now);
+            }
+
+            @Override
+            Action.Write takeBack(Contest.Tenure held, Reading key, Life life, Moment now) {
+                if (mistakes.contains(TAKE_BACK_EXTENDS)) {
+                    actions.add(new Action.Extend(held.id, now));
+                }
+                if (key == null && mistakes.contains(CREATES_SEALED)) {
+                    Reading none = rules.read(new Item(held.contest.name, "", "", held.taken), 0);
+                    return new Action.Create(
+                            none.name(),
+                            writes.takeBack(none, held.taken, life, now).content());
+                }
+                if (key != null && mistakes.contains(OVER_FORGETS_MOVE)) {
+                    return writes.takeBack(key, held.taken, life, now);
+                }
+                if (key != null && mistakes.contains(TAKE_BACK_ANNOUNCES_ANEW)) {
+                    String other = deaths.announcement(held.contest.claims.getLast());
+                    return writes.takeBack(key, SimRecords.edited(held.taken, Reading.ANNOUNCEMENT, other), life, now);
+                }
+                return super.takeBack(held, key, life, now);
+            }
+        };
     }
 
     private static Deaths deaths(Set<Mutant> mistakes, StepActions actions) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** One process with its own clocks: the real protocol, and children that use up all the time that they are allowed. */
 final class SimNode {
@@ -21,6 +22,7 @@ final class SimNode {
 
     final String name;
     final Lease lease;
+    final boolean stopsOnOutage;
     /** The requests since somebody last cleared this list. */
     final List<Action> requests = new ArrayList<>();
 
@@ -37,6 +39,7 @@ final class SimNode {
     private String guard;
 
     private List<String> watched = List.of();
+    private SimRecords seen = SimRecords.NONE;
     private long wallOffset;
     private long slept;
     private long stepped;
@@ -60,6 +63,9 @@ final class SimNode {
         long from;
         long sleptBefore;
         boolean runs;
+        boolean isInterrupted;
+        /** Whether a real child would have been asked to stop. */
+        boolean isStopping;
 
         Child(Action.Grant grant) {
             this.grant = grant;
@@ -87,8 +93,13 @@ final class SimNode {
         this.lease = lease;
         this.rate = rate;
         this.wallOffset = world.wallOffset();
-        this.protocol = Mutant.protocol(
-                world.mistakes, lease, new Identity(name, Namespace.DEFAULT, false), () -> name + "-" + store.fresh());
+        boolean isApart = world.has(Fault.NUMERIC_KEYS) || name.equals(SimWorld.NEIGHBOUR);
+        Identity identity = new Identity(name, isApart ? new Namespace(name) : Namespace.DEFAULT, false);
+        Supplier<String> ids = () -> name + "-" + store.fresh();
+        this.stopsOnOutage = world.has(Fault.STOP_ON_OUTAGE) && world.chance(0.5);
+        this.protocol = stopsOnOutage
+                ? new StoreProtocol(new StoreRules(lease, true), identity, ids)
+                : Mutant.protocol(world.mistakes, lease, identity, ids);
         this.process = world.has(Fault.CERTIFICATES) && world.chance(0.9) ? "process-" + store.fresh() : null;
         if (process != null && world.has(Fault.KILL_GUARD)) {
             startGuard();
@@ -258,6 +269,18 @@ final class SimNode {
         return world.now() >= frozenUntil && running().stream().anyMatch(child -> child.key.equals(key));
     }
 
+    /** The tokens of the children that are neither interrupted nor asked to stop. */
+    List<Long> undisturbed() {
+        return running().stream()
+                .filter(child -> !child.isStopping && !child.isInterrupted)
+                .map(child -> child.grant.token())
+                .toList();
+    }
+
+    boolean hasSeenLivesOf(SimRecords records) {
+        return records.items().keySet().stream().filter(RecordNames::isLife).allMatch(seen.items()::containsKey);
+    }
+
     boolean listens() {
         return process != null;
     }
@@ -330,10 +353,17 @@ final class SimNode {
             world.at(world.startTime(), () -> awake(() -> begin(child)));
         } else if (action instanceof Action.Extend extend && children.containsKey(extend.hold())) {
             Child child = children.get(extend.hold());
+            child.isStopping |= now().at() >= child.deadBy() - lease.stopBudget() - lease.margin();
+            child.isInterrupted = false;
             child.trust(extend.from());
             watchAtDeadline(child);
-        } else if (action instanceof Action.Lose lose && children.containsKey(lose.hold()) && world.chance(0.3)) {
-            stop(children.get(lose.hold())); // sooner than it has to
+        } else if (action instanceof Action.Interrupt interrupt && children.containsKey(interrupt.hold())) {
+            children.get(interrupt.hold()).isInterrupted = true;
+        } else if (action instanceof Action.Lose lose && children.containsKey(lose.hold())) {
+            children.get(lose.hold()).isStopping = true;
+            if (world.chance(0.3)) {
+                stop(children.get(lose.hold())); // sooner than it has to
+            }
         } else if (action instanceof Action.Watch watch) {
             watched = watch.announcements().stream().sorted().toList();
             seekCertificates();
@@ -343,7 +373,7 @@ final class SimNode {
     }
 
     private long replyLimit() {
-        return trueTime(now().at() + lease.replyLimit());
+        return store.refuses() ? world.now() + world.delay() : trueTime(now().at() + lease.replyLimit());
     }
 
     private void send(Action.Write write) {
@@ -354,6 +384,9 @@ final class SimNode {
                 on(() -> protocol.failed(write, 0, now().at()));
             }
         });
+        if (store.refuses()) {
+            return;
+        }
         store.write(this, write, result -> {
             if (!isAnswered.getAndSet(true)) {
                 on(() -> protocol.replied(write, result, now().at()));
@@ -370,13 +403,18 @@ final class SimNode {
                 viewEnds(follow.view());
             }
         });
-        store.follow(this, view);
+        if (!store.refuses()) {
+            store.follow(this, view);
+        }
     }
 
     void sees(long number, SimRecords before, SimRecords records) {
         if (number == view) {
             isListing = false;
-            on(() -> records.show(protocol, number, before, now().at()));
+            on(() -> {
+                seen = number == view ? records : seen;
+                records.show(protocol, number, before, now().at());
+            });
         }
     }
 
@@ -431,7 +469,7 @@ final class SimNode {
             world.trace(() -> name + " has stopped " + child.key);
             world.judge.stops(child, child.key, world.now());
             world.at(
-                    world.now() + world.delay(),
+                    world.trip(Fault.DELETE_AROUND_A_CUT, 1),
                     () -> on(() -> protocol.release(child.grant.hold(), !child.runs, now().at())));
         }
     }

@@ -26,6 +26,7 @@ final class SimRecovery {
         world.pass(2 * bound(Mishap.CRASH));
         expect(world.closed().stream().allMatch(SimNode::isGone), "a closed node has not finished");
         checkIdle();
+        checkShortOutage();
         boolean kills = world.has(Fault.CERTIFICATES) && world.chance(0.5);
         strike(kills ? Mishap.CRASH : world.oneOf(List.of(Mishap.values())));
     }
@@ -48,7 +49,9 @@ final class SimRecovery {
     private void checkIdle() {
         for (String name : world.store.records().items().keySet()) {
             expect(
-                    world.keys.contains(name) || world.nodes().stream().anyMatch(node -> node.isOwnLife(name)),
+                    world.keys.contains(name)
+                            || name.contains(SimWorld.NEIGHBOUR)
+                            || world.nodes().stream().anyMatch(node -> node.isOwnLife(name)),
                     name + " is left over");
         }
         int terms = world.judge.starts();
@@ -63,6 +66,28 @@ final class SimRecovery {
                             request instanceof Action.Replace write && (renews || node.isOwnLife(write.name())));
             expect(onlyBeats && node.requests.size() <= (renews ? 2 : 1) * beats, node.name + " is not idle");
         }
+    }
+
+    /** An outage of 0.3 leases stops nothing, even if the store loses all records. Neither do two short ones in a row. */
+    private void checkShortOutage() {
+        boolean forgets =
+                !world.has(Fault.FOREIGN_ELECTOR) && world.nodes().stream().noneMatch(node -> node.stopsOnOutage);
+        List<List<Long>> before =
+                world.nodes().stream().map(SimNode::undisturbed).toList();
+        world.pass(world.upTo(L / 5));
+        // The limit holds by the holder's clock, which may be 10 % fast. Many keys need more round trips.
+        long longest = world.keys.size() > 2 ? L / 5 : (long) (0.3 * L / 1.1);
+        for (long length : world.chance(0.5) ? List.of(longest) : List.of(longest / 3, longest / 3)) {
+            world.store.refuse(length);
+            if (forgets) {
+                world.store.set(world.store.serverOf(null), SimRecords.NONE);
+            }
+            world.pass(length + world.upTo(L / 30));
+        }
+        world.pass(world.longestLease());
+        expect(
+                before.equals(world.nodes().stream().map(SimNode::undisturbed).toList()),
+                "a short outage has stopped a child");
     }
 
     private void strike(Mishap mishap) {

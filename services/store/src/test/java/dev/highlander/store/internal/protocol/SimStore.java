@@ -16,6 +16,7 @@ class SimStore {
     private final List<Watch> watches = new ArrayList<>();
     private long lastVersion;
     private long downUntil;
+    private long refusesUntil;
 
     static class Server {
         SimRecords records = SimRecords.NONE;
@@ -89,6 +90,9 @@ class SimStore {
 
             @Override
             public boolean execute(Server server) {
+                if (isKey && write instanceof Action.Create && world.happens(Fault.DELETE_BEFORE_CREATION, 1)) {
+                    set(server, server.records.without(write.name()));
+                }
                 SimRecords before = server.records;
                 result = SimStore.this.execute(server, write);
                 if (isKey && result.isPresent()) {
@@ -135,6 +139,16 @@ class SimStore {
     final void goDown(long length) {
         downUntil = Math.max(downUntil, world.troubleFor(length));
         breakWatches(null, 0.7);
+    }
+
+    /** Like a server that restarts: all connections end, and new requests fail at once. */
+    final void refuse(long length) {
+        refusesUntil = Math.max(refusesUntil, world.troubleFor(length));
+        breakWatches(null, 0);
+    }
+
+    final boolean refuses() {
+        return world.now() < refusesUntil;
     }
 
     final void restore(SimRecords backup) {

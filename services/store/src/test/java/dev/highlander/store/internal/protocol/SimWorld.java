@@ -22,6 +22,8 @@ final class SimWorld {
     static final long L = Lease.DEFAULT.nanos();
     static final long LONGEST_DELAY = 20_000_000L;
 
+    static final String NEIGHBOUR = "neighbour";
+
     private static final boolean TRACE = Boolean.getBoolean("sim.trace");
     private static final long START = 100_000 * L;
     private static final Lease LONG_LEASE = Lease.of(Duration.ofNanos(2 * L));
@@ -55,7 +57,9 @@ final class SimWorld {
         this.trouble = random.nextDouble();
         this.hasFlakyConnections = chance(0.3);
         int count = has(Fault.FOREIGN_ELECTOR) || chance(0.8) ? 1 : chance(0.8) ? 2 : StoreRules.MOST_WRITES + 2;
-        this.keys = IntStream.range(0, count).mapToObj(n -> "key-" + n).toList();
+        this.keys = IntStream.range(0, count)
+                .mapToObj(n -> (has(Fault.NUMERIC_KEYS) ? "#" : "key-") + n)
+                .toList();
         this.store = has(Fault.FAILOVER) ? new SimRedis(this) : new SimStore(this);
         trace(() -> "faults: " + this.faults);
     }
@@ -69,6 +73,9 @@ final class SimWorld {
             elector = new SimElector(this, store, keys.get(0));
             longestLease = elector.lease;
             elector.poll();
+        }
+        if (has(Fault.NEIGHBOUR)) {
+            new SimNode(this, store, NEIGHBOUR, Lease.of(Duration.ofNanos(20 * L)), 1).say();
         }
         strikeNowAndThen();
         pass(25 * L);
@@ -132,11 +139,46 @@ final class SimWorld {
             case TEXTS -> node.say();
             case WALL_JUMP -> node.setWallClock(wallOffset());
             case DELETE_KEY, DELETE_RUN -> store.tamper(fault == Fault.DELETE_RUN, true);
-            case DELETE_ALL -> store.set(store.serverOf(null), SimRecords.NONE);
+            case DELETE_ALL -> deleteAll();
+            case DELETE_AROUND_A_CUT -> {
+                deleteAll();
+                at(troubleFor(LONGEST_DELAY / 2), () -> node.cut(length, true));
+                at(troubleFor(length), () -> {
+                    oneOf(nodes).cut(L, true);
+                    deleteAll();
+                });
+            }
+            case OUTAGE -> outage();
             case EDIT_KEY, EDIT_RUN -> store.tamper(fault == Fault.EDIT_RUN, false);
             case RESTORE, FAILOVER -> loseWrites();
             case FOREIGN_ELECTOR -> elector.look();
-            case LATE_WRITES, OLD_VIEWS, DIFFERENT_LEASES, REPLICA_RETURNS, CERTIFICATES -> {} // they last
+            case LATE_WRITES,
+                    OLD_VIEWS,
+                    DIFFERENT_LEASES,
+                    REPLICA_RETURNS,
+                    CERTIFICATES,
+                    STOP_ON_OUTAGE,
+                    NUMERIC_KEYS,
+                    NEIGHBOUR,
+                    DELETE_BEFORE_CREATION -> {} // they last
+        }
+    }
+
+    /** A node can only wait for a longer lease that it has seen. That is a stated condition. */
+    private void deleteAll() {
+        if (!has(Fault.DIFFERENT_LEASES) || nodes.stream().allMatch(node -> node.hasSeenLivesOf(store.records()))) {
+            store.set(store.serverOf(null), SimRecords.NONE);
+        }
+    }
+
+    private void outage() {
+        long length = upTo(7 * L / 10);
+        store.refuse(length);
+        if (has(Fault.DELETE_ALL) && chance(0.7)) {
+            deleteAll();
+        }
+        if (chance(0.4)) {
+            at(troubleFor(length + upTo(L / 20)), this::outage);
         }
     }
 

@@ -30,6 +30,22 @@ final class SimulationTest {
         run(1, count, Set.of(Fault.CERTIFICATES, Fault.KILL, Fault.KILL_GUARD, Fault.FAILOVER));
     }
 
+    /** Faults also strike right after a write to a key, so holders die while they take their keys back. */
+    @Test
+    void a_key_that_is_taken_back_makes_no_second_copy() {
+        int count = LONG ? 500 : THOROUGH ? 8 : 2;
+        run(1, count, Set.of(Fault.OUTAGE, Fault.DELETE_ALL, Fault.KILL, Fault.CERTIFICATES, Fault.LATE_WRITES));
+        run(1, count, Set.of(Fault.OUTAGE, Fault.FAILOVER, Fault.FREEZE, Fault.STOP_ON_OUTAGE));
+    }
+
+    @Test
+    void a_lost_key_waits_for_the_leases_of_its_namespace_and_for_no_others() {
+        run(
+                1,
+                LONG ? 500 : THOROUGH ? 8 : 2,
+                Set.of(Fault.NEIGHBOUR, Fault.DIFFERENT_LEASES, Fault.OUTAGE, Fault.DELETE_ALL, Fault.CUT));
+    }
+
     /** Nodes once believed the lease in an edited run, and ended a living holder after a millisecond. */
     @Test
     void an_edit_of_a_run_shortens_no_wait() {

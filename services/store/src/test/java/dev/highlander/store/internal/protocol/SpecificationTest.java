@@ -50,7 +50,7 @@ final class SpecificationTest {
     @Test
     void each_mistake_of_the_model_has_a_mutant() throws IOException {
         List<MatchResult> mistakes = find("new Check\\(\"([a-z]+[A-Z]\\w+)\"", MODEL);
-        assertThat(mistakes).hasSize(23);
+        assertThat(mistakes).hasSize(26);
         assertThat(Stream.of(Mutant.values()).map(mutant -> mutant.name().replace("_", "")))
                 .containsAll(mistakes.stream()
                         .map(name -> name.group(1).toUpperCase(Locale.ROOT))
