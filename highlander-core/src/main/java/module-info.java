@@ -28,6 +28,10 @@ module dev.highlander.core {
             dev.highlander.postgres;
     exports dev.highlander.internal.request to
             dev.highlander.page;
+    exports dev.highlander.internal.shared to
+            dev.highlander.jdbc,
+            dev.highlander.postgres,
+            dev.highlander.store;
     exports dev.highlander.internal.singleton to
             dev.highlander.page;
     exports dev.highlander.internal.status to

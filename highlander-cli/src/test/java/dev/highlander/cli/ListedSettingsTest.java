@@ -73,14 +73,14 @@ class ListedSettingsTest {
                 listedExcept("postgres", "user", "password", "listen", "application"));
         assertGiven(
                 "--jdbc=jdbc:mysql://a/x --jdbc-schema=s --not-replicated --stop-on-outage",
-                listedExcept("jdbc", "user", "password", "listen"));
+                listedExcept("jdbc", "user", "password", "application", "listen"));
     }
 
     /** The driver would ignore it. Names that a driver may have too, such as that of a schema, get no warning. */
     @Test
     void a_setting_in_the_url_of_a_database_gets_a_warning() {
         Set<String> names = listedExcept("postgres", "user", "password", "application", "ledger-schema");
-        names.addAll(listedExcept("jdbc", "user", "password", "schema"));
+        names.addAll(listedExcept("jdbc", "user", "password", "application", "schema"));
         Set<String> warned = new TreeSet<>();
         for (String name : names) {
             ServiceUrl.ofValues(LockSettings.of("jdbc:postgresql://a/x?" + name + "=true"), new Context() {

@@ -1,6 +1,7 @@
 package dev.highlander.lock;
 
 import dev.highlander.time.Time;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -34,8 +35,22 @@ public interface Locks extends AutoCloseable {
     /** Whether this service grants claims at the moment, and what is wrong if it does not. */
     Condition condition();
 
+    /** All present problems, beginning with that of the {@link #condition()}. A service that is ready may have several warnings. */
+    default List<Condition.Problem> problems() {
+        return condition().problem().stream().toList();
+    }
+
     /**
-     * Calls {@code listener} for each change of {@link #condition()}, on the service's thread. The listener must return at once.
+     * Whether a refusal may end although nobody changes a setting, as that of a server which is full. At its start, the command line
+     * waits for such a refusal to end, and gives up at any other. False by default.
+     */
+    default boolean mayPass(Condition.Problem refusal) {
+        return false;
+    }
+
+    /**
+     * Calls {@code listener} for each change of {@link #condition()} or {@link #problems()}, on the service's thread. The listener
+     * must return at once.
      *
      * @return the subscription; close it to stop listening
      */

@@ -177,7 +177,7 @@ public final class Lifelines {
         Optional<Problem> problem = noAddress.or(() -> unreached);
         if (!problem.equals(shown)) {
             shown = problem;
-            conditions.advise(problem, Runnable::run);
+            conditions.warn(this, problem.stream().toList(), Runnable::run);
             if (problem.isPresent()) {
                 LOG.log(Level.WARNING, "node " + node + ": " + problem.get());
             }

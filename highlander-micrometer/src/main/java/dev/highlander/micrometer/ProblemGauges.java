@@ -9,9 +9,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** A gauge for each problem code that the lock service has reported. Any lock service may have codes of its own. */
 final class ProblemGauges {
@@ -31,12 +31,14 @@ final class ProblemGauges {
         this.tags = tags;
         // A registry may block, and the thread that reports a condition also checks the lease.
         subscription = locks.listen(condition ->
-                newCode(condition).ifPresent(code -> locks.time().fork("highlander-metrics", () -> show(code))));
-        newCode(locks.condition()).ifPresent(this::show);
+                newCodes(condition).forEach(code -> locks.time().fork("highlander-metrics", () -> show(code))));
+        newCodes(locks.condition()).forEach(this::show);
     }
 
-    private Optional<String> newCode(Condition condition) {
-        return condition.problem().map(Problem::code).filter(codes::add);
+    private Stream<String> newCodes(Condition condition) {
+        return Stream.concat(condition.problem().stream(), locks.problems().stream())
+                .map(Problem::code)
+                .filter(codes::add);
     }
 
     private synchronized void show(String code) {
@@ -49,7 +51,7 @@ final class ProblemGauges {
     }
 
     private boolean isPresent(String code) {
-        return locks.condition().problem().map(Problem::code).equals(Optional.of(code));
+        return locks.problems().stream().map(Problem::code).anyMatch(code::equals);
     }
 
     synchronized void close() {

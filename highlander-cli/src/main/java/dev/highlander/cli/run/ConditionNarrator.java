@@ -3,7 +3,9 @@ package dev.highlander.cli.run;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports each problem of the lock service once, and reports its end. */
@@ -14,6 +16,7 @@ final class ConditionNarrator {
     private boolean troubled;
     private boolean wasUnusable;
     private @Nullable Problem problem;
+    private List<Problem> warnings = List.of();
 
     ConditionNarrator(Narrator narrator) {
         this.narrator = narrator;
@@ -38,5 +41,13 @@ final class ConditionNarrator {
             wasUnusable = false;
             problem = null;
         }
+    }
+
+    /** Reports the problems that the lock service has beside that of its condition. */
+    synchronized void warnings(List<Problem> further) {
+        further.stream()
+                .filter(each -> !warnings.contains(each) && !each.equals(problem))
+                .forEach(each -> narrator.tell(true, each.toString(), Map.of("code", each.code())));
+        warnings = Stream.concat(Stream.ofNullable(problem), further.stream()).toList();
     }
 }

@@ -28,17 +28,18 @@ public final class ConnectionWatch {
 
     /** Starts to listen, and starts the timeout. Synchronized, so that the condition that it reads can't overwrite a newer one. */
     public synchronized void follow(Locks locks, FirstConnection first) {
-        var unused = locks.listen(condition -> hear(condition, first));
-        hear(locks.condition(), first);
+        var unused = locks.listen(condition -> hear(locks, condition, first));
+        hear(locks, locks.condition(), first);
         first.begin();
     }
 
-    private synchronized void hear(Condition condition, FirstConnection first) {
+    private synchronized void hear(Locks locks, Condition condition, FirstConnection first) {
         if (!isEnding.getAsBoolean()) {
             log.condition(condition);
+            log.warnings(locks.problems().stream().skip(1).toList());
         }
         page.accept(condition);
         manager.condition(condition);
-        first.condition(condition);
+        first.condition(condition, condition.problem().filter(locks::mayPass).isPresent());
     }
 }

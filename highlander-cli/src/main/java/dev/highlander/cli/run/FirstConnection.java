@@ -8,7 +8,6 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -19,16 +18,6 @@ import org.jspecify.annotations.Nullable;
  * run.
  */
 public final class FirstConnection {
-    /** Refusals that may end when a server is back or other nodes have left, and so are worth waiting for. */
-    private static final Set<String> PASSING = Set.of(
-            "IN_RECOVERY",
-            "READ_ONLY",
-            "CONNECTION_REFUSED", // by a pooler whose server is away
-            "TOO_MANY_CONNECTIONS",
-            "LOCK_TABLE_FULL",
-            "NOTIFY_QUEUE_FULL",
-            "LEDGER_NOT_KEPT");
-
     /** The problem code that a peer cluster reports if this node can't listen at its address. */
     private static final String NO_ADDRESS = "CANNOT_JOIN";
 
@@ -67,7 +56,8 @@ public final class FirstConnection {
         }
     }
 
-    void condition(Condition condition) {
+    /** {@code mayPass} is whether the lock service says that the problem may end by itself. */
+    void condition(Condition condition, boolean mayPass) {
         condition.problem().ifPresent(problem -> last = problem);
         if (!isLate
                 && !limit.isZero()
@@ -76,7 +66,7 @@ public final class FirstConnection {
         }
         if (condition.isReached()) {
             decided.complete(Optional.empty());
-        } else if (condition.phase() == Phase.REFUSED && !limit.isZero() && !passes(condition)) {
+        } else if (condition.phase() == Phase.REFUSED && !limit.isZero() && !mayPass) {
             int status = condition
                             .problem()
                             .filter(problem -> problem.code().equals(NO_ADDRESS))
@@ -85,10 +75,6 @@ public final class FirstConnection {
                     : ExitStatus.REFUSED;
             decided.complete(Optional.of(new GivenUp(status, "")));
         }
-    }
-
-    private static boolean passes(Condition refusal) {
-        return refusal.problem().map(Problem::code).filter(PASSING::contains).isPresent();
     }
 
     void timeOut() {

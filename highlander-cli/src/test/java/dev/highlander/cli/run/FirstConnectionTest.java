@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class FirstConnectionTest {
     private static final Problem PASSWORD = new Problem("AUTHENTICATION", "Wrong.", "Correct it.");
@@ -30,8 +28,8 @@ class FirstConnectionTest {
 
     @Test
     void nothing_is_decided_while_it_is_tried() {
-        first.condition(Condition.connecting());
-        first.condition(Condition.connecting(NOBODY));
+        first.condition(Condition.connecting(), false);
+        first.condition(Condition.connecting(NOBODY), false);
 
         assertThat(isOpen(first)).isTrue();
     }
@@ -39,7 +37,7 @@ class FirstConnectionTest {
     /** With a lease of a minute, that wait is longer than the limit. */
     @Test
     void a_node_that_only_has_to_wait_has_connected() {
-        first.condition(Condition.connecting(new Problem("FIRST_WAIT", "x.", "y.")));
+        first.condition(Condition.connecting(new Problem("FIRST_WAIT", "x.", "y.")), false);
 
         assertThat(decided(first)).isEmpty();
     }
@@ -49,12 +47,12 @@ class FirstConnectionTest {
     void a_lock_file_that_this_user_may_not_open_ends_a_run_that_has_just_begun() {
         Condition denied = Condition.refused(new Problem("LOCK_FILE_DENIED", "x.", "y."));
         FirstConnection late = new FirstConnection(Duration.ofSeconds(30));
-        first.condition(Condition.ready());
-        late.condition(Condition.ready());
+        first.condition(Condition.ready(), false);
+        late.condition(Condition.ready(), false);
         late.timeOut();
 
-        first.condition(denied);
-        late.condition(denied);
+        first.condition(denied, false);
+        late.condition(denied, false);
 
         assertThat(first.shutOut()).isCompletedWithValue(new GivenUp(ExitStatus.REFUSED, ""));
         assertThat(late.shutOut()).isNotDone();
@@ -62,33 +60,23 @@ class FirstConnectionTest {
 
     @Test
     void a_refusal_ends_it_at_once() {
-        first.condition(Condition.refused(PASSWORD));
+        first.condition(Condition.refused(PASSWORD), false);
 
         assertThat(decided(first)).contains(new GivenUp(ExitStatus.REFUSED, ""));
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "IN_RECOVERY",
-                "READ_ONLY",
-                "CONNECTION_REFUSED",
-                "TOO_MANY_CONNECTIONS",
-                "LOCK_TABLE_FULL",
-                "NOTIFY_QUEUE_FULL",
-                "LEDGER_NOT_KEPT"
-            })
-    void a_refusal_that_passes_by_itself_is_waited_out(String code) {
-        first.condition(Condition.refused(new Problem(code, "x.", "y.")));
+    @Test
+    void a_refusal_that_passes_by_itself_is_waited_out() {
+        first.condition(Condition.refused(new Problem("FULL", "x.", "y.")), true);
         assertThat(isOpen(first)).isTrue();
 
-        first.condition(Condition.ready());
+        first.condition(Condition.ready(), false);
         assertThat(decided(first)).isEmpty();
     }
 
     @Test
     void when_the_time_is_over_it_ends_with_the_last_problem() {
-        first.condition(Condition.connecting(NOBODY));
+        first.condition(Condition.connecting(NOBODY), false);
         first.timeOut();
 
         assertThat(decided(first))
@@ -108,10 +96,10 @@ class FirstConnectionTest {
 
     @Test
     void once_connected_nothing_ends_it() {
-        first.condition(Condition.ready());
+        first.condition(Condition.ready(), false);
 
-        first.condition(Condition.connecting(NOBODY));
-        first.condition(Condition.refused(PASSWORD));
+        first.condition(Condition.connecting(NOBODY), false);
+        first.condition(Condition.refused(PASSWORD), false);
         first.timeOut();
 
         assertThat(decided(first)).isEmpty();
@@ -121,7 +109,7 @@ class FirstConnectionTest {
     void without_a_limit_it_is_tried_for_ever_refused_or_not() {
         FirstConnection forEver = new FirstConnection(Duration.ZERO);
         forEver.begin();
-        forEver.condition(Condition.refused(PASSWORD));
+        forEver.condition(Condition.refused(PASSWORD), false);
 
         assertThat(isOpen(forEver)).isTrue();
     }

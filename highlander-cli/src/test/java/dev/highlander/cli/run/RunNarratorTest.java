@@ -204,6 +204,14 @@ class RunNarratorTest {
     }
 
     @Test
+    void each_further_warning_is_told_once() {
+        conditions.warnings(List.of(new Problem("ONE", "x.", "y.")));
+        conditions.warnings(List.of(new Problem("ONE", "x.", "y."), new Problem("TWO", "x.", "y.")));
+
+        assertThat(toldInAll()).containsExactly("highlander: x. y. [ONE]", "highlander: x. y. [TWO]");
+    }
+
+    @Test
     void a_problem_beside_a_usable_lock_service_is_over_only_when_it_is_gone() {
         Condition unreached = new Condition(
                 Condition.Phase.READY, Optional.of(new Problem("NOT_REACHED", "No answer.", "Open the port.")));

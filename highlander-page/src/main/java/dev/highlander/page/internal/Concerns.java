@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Collects the things that need a person, each with its remedy. Keys with the same finding share one concern. */
 final class Concerns {
@@ -51,8 +52,8 @@ final class Concerns {
         }
     }
 
-    /** Returns the problem of the node that serves the page. */
-    static Optional<Concern> ofOwn(Memory.Own own) {
+    /** Returns the problems of the node that serves the page. */
+    static Stream<Concern> ofOwn(Memory.Own own) {
         Condition condition = own.condition();
         String what = condition.phase() == Condition.Phase.REFUSED
                 ? "The lock service refuses " + own.node() + ". "
@@ -60,8 +61,7 @@ final class Concerns {
         Level level = !condition.isReached()
                 ? Level.PROBLEM
                 : condition.phase() == Condition.Phase.READY ? Level.WARNING : Level.NOTE;
-        return condition
-                .problem()
+        return own.problems().stream()
                 .map(problem -> new Concern(
                         level, what + problem.what(), problem.remedy() + " [" + problem.code() + "]", List.of()));
     }

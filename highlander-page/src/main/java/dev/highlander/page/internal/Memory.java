@@ -66,7 +66,7 @@ final class Memory {
             Reading reading, Optional<List<Recorded>> terms, List<String> gaps, BiPredicate<Key, Key> isListedAs) {}
 
     /** The node that serves the page. */
-    record Own(String node, Condition condition) {}
+    record Own(String node, Condition condition, List<Condition.Problem> problems) {}
 
     Memory(Site site, Instant since) {
         this.site = site;
@@ -77,7 +77,7 @@ final class Memory {
 
     /** Returns the last picture, with the reason why there is no newer one. */
     Picture failed(String error, Optional<Own> own) {
-        List<Concern> concerns = Stream.concat(own.flatMap(Concerns::ofOwn).stream(), last.concerns().stream())
+        List<Concern> concerns = Stream.concat(own.stream().flatMap(Concerns::ofOwn), last.concerns().stream())
                 .toList();
         return new Picture(
                 site, last.at(), Optional.of(error), last.history(), concerns, last.keys(), with(own, last.nodes()));
@@ -112,7 +112,7 @@ final class Memory {
         Stream.concat(reading.status().gaps().stream(), facts.gaps.stream()).forEach(concerns::gap);
         Past past = new Past(facts.terms.isPresent(), reading.storesRuns(), since, false);
         last = new Picture(site, Optional.of(now), Optional.empty(), past, concerns.all(), keys, nodes);
-        List<Concern> all = Stream.concat(own.flatMap(Concerns::ofOwn).stream(), last.concerns().stream())
+        List<Concern> all = Stream.concat(own.stream().flatMap(Concerns::ofOwn), last.concerns().stream())
                 .sorted(Comparator.comparing(Concern::level))
                 .toList();
         return new Picture(site, last.at(), Optional.empty(), past, all, keys, with(own, nodes));

@@ -131,7 +131,7 @@ final class Watch implements AutoCloseable {
     }
 
     private Optional<Memory.Own> own() {
-        return source.own().map(locks -> new Memory.Own(locks.node().name(), locks.condition()));
+        return source.own().map(locks -> new Memory.Own(locks.node().name(), locks.condition(), locks.problems()));
     }
 
     private void publish(Shot shot) {

@@ -306,8 +306,8 @@ class MemoryTest {
     @Test
     void a_failed_reading_keeps_the_last_picture_and_shows_why_this_node_is_refused() {
         read(5, running("a", 1, 0));
-        own = Optional.of(new Memory.Own(
-                "b", Condition.refused(new Condition.Problem("LEASE", "The lease differs.", "Use 10s."))));
+        var problem = new Condition.Problem("LEASE", "The lease differs.", "Use 10s.");
+        own = Optional.of(new Memory.Own("b", Condition.refused(problem), List.of(problem)));
 
         Picture picture = memory.failed("The server is down.", own);
 

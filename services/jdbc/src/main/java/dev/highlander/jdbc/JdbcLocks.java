@@ -1,5 +1,7 @@
 package dev.highlander.jdbc;
 
+import dev.highlander.internal.shared.ApplicationName;
+import dev.highlander.internal.shared.SharedKeys;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
@@ -8,6 +10,7 @@ import dev.highlander.jdbc.internal.protocol.TableRules;
 import dev.highlander.jdbc.internal.session.JdbcSession;
 import dev.highlander.jdbc.internal.sql.Identity;
 import dev.highlander.jdbc.internal.sql.KeyId;
+import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
@@ -27,6 +30,7 @@ import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spi.Listen;
 import dev.highlander.time.Time;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -57,6 +61,7 @@ public final class JdbcLocks implements Locks {
     private final Time time;
     private final TableDirectory directory;
     private final JdbcSession session;
+    private final SharedKeys sharedKeys;
     private volatile boolean closed;
 
     private JdbcLocks(Builder builder, Connector connector) {
@@ -78,6 +83,8 @@ public final class JdbcLocks implements Locks {
                         builder.listen.isOn(),
                         builder.schema),
                 builder.listen);
+        this.sharedKeys = new SharedKeys(namespace, session.conditions, System.getLogger("dev.highlander.jdbc"));
+        sharedKeys.watch(this, builder.application);
     }
 
     /**
@@ -109,7 +116,7 @@ public final class JdbcLocks implements Locks {
         if (closed) {
             throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
         }
-        return session.claim(key, KeyId.of(key, namespace), claimant);
+        return sharedKeys.add(key, session.claim(key, KeyId.of(key, namespace), claimant));
     }
 
     @Override
@@ -125,6 +132,16 @@ public final class JdbcLocks implements Locks {
     @Override
     public Condition condition() {
         return session.conditions.present();
+    }
+
+    @Override
+    public List<Condition.Problem> problems() {
+        return session.conditions.problems();
+    }
+
+    @Override
+    public boolean mayPass(Condition.Problem refusal) {
+        return Problems.isOutage(refusal);
     }
 
     @Override
@@ -202,6 +219,7 @@ public final class JdbcLocks implements Locks {
         private final Properties properties = new Properties();
         private @Nullable DataSource dataSource;
         private Namespace namespace = Namespace.DEFAULT;
+        private @Nullable String application;
         private @Nullable Node node;
         private Lease lease = Lease.DEFAULT;
         private Time time = Time.system();
@@ -253,6 +271,15 @@ public final class JdbcLocks implements Locks {
         /** Keeps the keys of applications apart. The default is {@link Namespace#DEFAULT}. */
         public Builder namespace(Namespace of) {
             namespace = Objects.requireNonNull(of, "namespace");
+            return this;
+        }
+
+        /**
+         * Names this application. Nodes report {@code SHARED_KEY} if an application of another name claims one of their keys. The
+         * default is the main class or the jar that this JVM runs.
+         */
+        public Builder application(String name) {
+            application = ApplicationName.check(name);
             return this;
         }
 

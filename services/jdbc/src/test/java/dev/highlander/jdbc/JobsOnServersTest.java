@@ -78,7 +78,7 @@ final class JobsOnServersTest {
             schedule(standby, ownKeys);
             await().atMost(LIMIT).until(() -> nextTicks(standby).equals(nextTicks(holder))); // it has read all records
             assertThat(standby.jobs()).hasSize(JOBS);
-            awaitHeartbeats(ofStandby, 1);
+            awaitHeartbeats(ofStandby, 3); // a node names its application after the heartbeat that follows a claim
             ofHolder.clear();
             ofStandby.clear();
 

@@ -1,6 +1,8 @@
 package dev.highlander.postgres;
 
 import dev.highlander.internal.lifeline.ProcessLifelines;
+import dev.highlander.internal.shared.ApplicationName;
+import dev.highlander.internal.shared.SharedKeys;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -20,9 +22,9 @@ import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.job.PostgresJobRecords;
 import dev.highlander.postgres.internal.protocol.LockId;
-import dev.highlander.postgres.internal.session.Applications;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.PostgresSession;
+import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.postgres.internal.session.UrlConnector;
 import dev.highlander.postgres.internal.url.DriverSettings;
@@ -62,6 +64,7 @@ public final class PostgresLocks implements Locks {
     private final Time time;
     private final Connector connector;
     private final PostgresSession session;
+    private final SharedKeys sharedKeys;
     private final JobRecords jobRecords;
 
     private final LookAlikes lookAlikes = new LookAlikes();
@@ -80,12 +83,9 @@ public final class PostgresLocks implements Locks {
                 builder.quietHeartbeats,
                 builder.stopsOnOutage);
         this.time = builder.time;
-        this.session = new PostgresSession(
-                connector,
-                settings,
-                time,
-                builder.listen,
-                builder.application == null ? Applications.ofThisJvm() : builder.application);
+        this.session = new PostgresSession(connector, settings, time, builder.listen);
+        this.sharedKeys = new SharedKeys(builder.namespace, session.conditions, LOG);
+        sharedKeys.watch(this, builder.application);
         this.jobRecords = builder.keepsLedger || builder.storesJobs
                 ? new PostgresJobRecords(connector, settings, time, session)
                 : JobRecords.none(new Condition.Problem(
@@ -110,7 +110,7 @@ public final class PostgresLocks implements Locks {
 
     @Override
     public Claim claim(Key key, Claimant claimant) {
-        return lookAlikes.claim(key, claimant, this::claimAsWritten);
+        return sharedKeys.add(key, lookAlikes.claim(key, claimant, this::claimAsWritten));
     }
 
     private Claim claimAsWritten(Key key, Claimant claimant) {
@@ -152,6 +152,16 @@ public final class PostgresLocks implements Locks {
     @Override
     public Condition condition() {
         return session.conditions.present();
+    }
+
+    @Override
+    public List<Condition.Problem> problems() {
+        return session.conditions.problems();
+    }
+
+    @Override
+    public boolean mayPass(Condition.Problem refusal) {
+        return Problems.mayPass(refusal);
     }
 
     @Override
@@ -328,12 +338,7 @@ public final class PostgresLocks implements Locks {
          * launcher, such as {@code quarkus-run.jar}, the default is the package of the class that calls {@link #connect}.
          */
         public Builder application(String name) {
-            Objects.requireNonNull(name, "name");
-            if (name.isBlank()) {
-                throw new IllegalArgumentException(
-                        "The application's name is empty. Give it at least one visible character.");
-            }
-            application = name;
+            application = ApplicationName.check(name);
             return this;
         }
 

@@ -17,10 +17,25 @@ final class MemoryStore implements Store {
     private final List<Viewer> viewers = new ArrayList<>();
     private long writes;
     private boolean reachable = true;
+    private int quota = Integer.MAX_VALUE;
+    volatile List<Problem> warnings = List.of();
+
+    /** Limits the number of records on each shelf. */
+    synchronized void quota(int records) {
+        quota = records;
+    }
 
     synchronized void reachable(boolean is) {
         reachable = is;
         notifyAll();
+    }
+
+    /** Returns a store with the same lives and keys, to which no node is connected. */
+    synchronized MemoryStore copy() {
+        MemoryStore copy = new MemoryStore();
+        copy.shelf(LOCKS).putAll(shelf(LOCKS));
+        copy.writes = writes;
+        return copy;
     }
 
     private Map<String, Item> shelf(String name) {
@@ -32,6 +47,9 @@ final class MemoryStore implements Store {
 
     @Override
     public synchronized Optional<Item> create(String shelf, String name, Content content) {
+        if (shelf(shelf).size() >= quota) {
+            throw StoreException.refusal(new Problem("FULL", "The quota is used up.", "Raise it."), null);
+        }
         return shelf(shelf).containsKey(name) ? Optional.empty() : put(shelf, name, "birth " + writes, content);
     }
 
@@ -83,6 +101,11 @@ final class MemoryStore implements Store {
         } finally {
             viewers.remove(viewer);
         }
+    }
+
+    @Override
+    public List<Problem> warnings() {
+        return warnings;
     }
 
     @Override

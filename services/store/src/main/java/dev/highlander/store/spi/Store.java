@@ -62,6 +62,16 @@ public interface Store extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** All warnings, the most urgent first. Override this instead of {@link #warning} if there can be several. Returns at once. */
+    default List<Problem> warnings() {
+        return warning().stream().toList();
+    }
+
+    /** Whether a {@linkplain StoreException#refusal refusal} may end by itself, as that of a full server. False by default. */
+    default boolean mayPass(Problem refusal) {
+        return false;
+    }
+
     /** Ends all connections, without waiting for a server. */
     @Override
     void close();

@@ -30,7 +30,7 @@ public final class StoreException extends LocksUnavailableException {
         return new StoreException(problem, false, pause, null);
     }
 
-    /** An operator has to act, for example on a missing right. */
+    /** The store refuses, for example for a missing right. An operator has to act, unless the problem {@link Store#mayPass}. */
     public static StoreException refusal(Problem problem, @Nullable Throwable cause) {
         return new StoreException(problem, true, Duration.ZERO, cause);
     }

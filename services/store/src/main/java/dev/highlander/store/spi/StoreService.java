@@ -1,6 +1,7 @@
 package dev.highlander.store.spi;
 
 import dev.highlander.internal.access.KeptConnection;
+import dev.highlander.internal.shared.ApplicationName;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -76,6 +77,14 @@ public abstract class StoreService implements LockService {
         return false;
     }
 
+    /**
+     * Names the application. Nodes report {@code SHARED_KEY} if an application of another name claims one of their keys. Empty by
+     * default, which stands for the main class or the jar that this JVM runs.
+     */
+    protected Optional<String> application() {
+        return Optional.empty();
+    }
+
     /** The clocks and threads of nodes. Tests replace them. */
     protected Time time() {
         return Time.system();
@@ -94,11 +103,12 @@ public abstract class StoreService implements LockService {
 
     private Locks open(Node node, Lease lease, boolean isVisitor) {
         Guarantee guarantee = guarantee(lease);
+        String application = application().map(ApplicationName::check).orElse(null);
         Store store = isVisitor ? storeOfVisit(VISITOR_LIMIT) : store(Duration.ofNanos(lease.replyLimit()));
         Identity identity = new Identity(node.name(), namespace, isVisitor);
         Site site = new Site(toString(), server, isVisitor ? Listen.OFF : listen);
         StoreRules rules = new StoreRules(guarantee.lease().orElseThrow(), stopsOnOutage());
-        return new StoreLocks(store, node, identity, guarantee, rules, this::sharedName, time(), site);
+        return new StoreLocks(store, node, identity, guarantee, rules, this::sharedName, time(), site, application);
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class JdbcProvider implements LockServiceProvider {
 
     @Override
     public Set<String> settings() {
-        return Set.of("schema", "not-replicated", "user", "password", Listen.SETTING);
+        return Set.of("schema", "not-replicated", "user", "password", "application", Listen.SETTING);
     }
 
     /**
@@ -56,6 +56,7 @@ public final class JdbcProvider implements LockServiceProvider {
     public static JdbcLocks.Builder builder(ServiceUrl settings) {
         JdbcLocks.Builder builder = JdbcLocks.builder();
         settings.get("schema").ifPresent(builder::schema);
+        settings.get("application").ifPresent(builder::application);
         settings.get("user").ifPresent(builder::user);
         settings.get("password").ifPresent(builder::password);
         return settings.isOn("not-replicated") ? builder.notReplicated() : builder;

@@ -80,9 +80,6 @@ public final class Conversation {
     private final Queue<Long> questions = new ArrayDeque<>();
     private ObjIntConsumer<String> texts = (text, sender) -> {};
     private Consumer<String> say = text -> {};
-    private @Nullable Applications applications;
-    /** The claimed keys that have names; null after a change. The map is replaced, never changed. */
-    private @Nullable Map<LockId, Key> namedKeys;
 
     private record Claimed(Key key, LockId lock) {}
 
@@ -112,11 +109,6 @@ public final class Conversation {
         settlesAfterFailure = listener;
     }
 
-    /** Looks out for other applications that claim the same keys. */
-    void watchFor(Applications others) {
-        applications = others;
-    }
-
     /**
      * Connects this to the texts of {@link dev.highlander.lock.Messages}.
      *
@@ -134,17 +126,12 @@ public final class Conversation {
 
     private void claimed(long claim, Key key, LockId lock, boolean dies) {
         claims.put(claim, new Claimed(key, lock));
-        namedKeys = null;
         // Other programs may use a numeric key, and they take it without a settle.
         on(new Event.Claim(claim, lock, dies, !stopsOnOutage && key instanceof Key.Named));
-        if (applications != null) {
-            applications.keysChanged();
-        }
     }
 
     private void withdrawn(long claim) {
         claims.remove(claim);
-        namedKeys = null;
         on(new Event.Withdraw(claim));
     }
 
@@ -223,7 +210,6 @@ public final class Conversation {
 
     private void closed() {
         claims.clear();
-        namedKeys = null;
         on(new Event.Close());
     }
 
@@ -267,9 +253,6 @@ public final class Conversation {
         takenBack.clear();
         trust = new Trust(lease, time);
         on(new Event.Connected(backend, ledger == null ? null : ledger.ceiling()));
-        if (applications != null && !claims.isEmpty()) {
-            applications.keysChanged();
-        }
     }
 
     /** Interrupts or ends all holds. Call this after the socket is closed. */
@@ -315,26 +298,7 @@ public final class Conversation {
             } else if (one.payload().startsWith("say") && Message.parse(one.payload()) instanceof Message.Say say) {
                 texts.accept(say.text(), one.sender());
             }
-            if (applications != null
-                    && (one.payload().startsWith("app ") || one.payload().startsWith("keys "))) {
-                applications.heard(one.payload(), namedKeys(), now);
-            }
         }
-    }
-
-    /** Remembers the result, because many nodes may ask at once, and there may be thousands of keys. */
-    private Map<LockId, Key> namedKeys() {
-        if (namedKeys != null) {
-            return namedKeys;
-        }
-        Map<LockId, Key> named = new HashMap<>();
-        for (Claimed claimed : claims.values()) {
-            if (claimed.key instanceof Key.Named) {
-                named.put(claimed.lock, claimed.key);
-            }
-        }
-        namedKeys = named;
-        return named;
     }
 
     /** Returns the nonce of the oldest open question about holders and waiting nodes, if there is one. */

@@ -74,7 +74,6 @@ public final class PostgresSession implements Runnable {
     private final Conversation conversation;
     private final Lifelines lifelines;
     private final boolean listens;
-    private final @Nullable Applications applications;
     private final JdbcNeighbours neighbours;
     private final LogIns logIns;
     private final Obstacle obstacle = new Obstacle();
@@ -93,7 +92,6 @@ public final class PostgresSession implements Runnable {
     private volatile Lease longestLease;
 
     private @Nullable Problem lastProblem;
-    private Optional<Problem> lastShared = Optional.empty();
     private @Nullable String lastLogged;
     private boolean hasConnected;
     /** The time at which the connection was lost. It is cleared when a later session has lasted for a lease. */
@@ -133,8 +131,7 @@ public final class PostgresSession implements Runnable {
         }
     }
 
-    public PostgresSession(
-            Connector connector, SessionSettings settings, Time time, Listen listen, @Nullable String application) {
+    public PostgresSession(Connector connector, SessionSettings settings, Time time, Listen listen) {
         this.connector = connector;
         this.settings = settings;
         this.lease = settings.lease();
@@ -160,10 +157,6 @@ public final class PostgresSession implements Runnable {
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
         this.nodeNotes = new NodeNotes(settings, time, notes::read);
         conversation.exchangeTexts(this::send, (text, sender) -> messages.arrived(text, () -> roleOf(sender)));
-        this.applications = application == null ? null : new Applications(application, settings.namespace());
-        if (applications != null) {
-            conversation.watchFor(applications);
-        }
         // This is a platform thread, because interrupting a virtual one inside a driver's call closes the connection.
         // Its class loader lets the driver find WakeableSocketFactory, and keeps no class loader of an application
         // alive.
@@ -469,7 +462,6 @@ public final class PostgresSession implements Runnable {
                 continue;
             }
             watch(); // only when idle, so that it delays no takeover
-            introduce(present);
             if (neighbours.isLookDue() && !closing) {
                 neighbours.look(present.plain());
                 continue; // a check may be due
@@ -536,29 +528,12 @@ public final class PostgresSession implements Runnable {
                 || present.requests().warmUpFurther();
     }
 
-    /** Exchanges messages with other nodes about which applications claim which keys. */
-    private void introduce(SessionConnection present) throws SQLException {
-        if (applications == null || closing) {
-            return;
-        }
-        List<String> messages = applications.take(time.nanos());
-        if (!messages.isEmpty()) {
-            present.say(messages);
-        }
-        Optional<Problem> shared = applications.problem();
-        if (!shared.equals(lastShared)) {
-            lastShared = shared;
-            shared.ifPresent(problem -> LOG.log(System.Logger.Level.WARNING, "node " + node.name() + ": " + problem));
-        }
-    }
-
     /** Publishes the condition of a connected node. */
     private void showCondition() {
         boolean runsKeys = conversation.runsKeys();
         become(obstacle.condition(runsKeys)
                 .or(() -> nodeNotes.condition(runsKeys))
-                .orElse(new Condition(
-                        Condition.Phase.READY, neighbours.problem().or(() -> lastShared))));
+                .orElse(new Condition(Condition.Phase.READY, neighbours.problem())));
     }
 
     private void become(Condition next) {
@@ -631,7 +606,7 @@ public final class PostgresSession implements Runnable {
         if (conversation.takesBack()) {
             pause(last == null ? Intervals.takeBackRetry(lease) : Math.min(retry, Intervals.takeBackRetry(lease)));
         } else {
-            pause(refused && !Problems.mayPass(problem) ? Intervals.REFUSED_RETRY_NANOS : retry);
+            pause(refused && !Problems.mayPassSoon(problem) ? Intervals.REFUSED_RETRY_NANOS : retry);
         }
         retry = Math.min(Intervals.LONGEST_RETRY_NANOS, retry * 2);
     }

@@ -106,17 +106,6 @@ public final class Problems {
                 "Use PostgreSQL itself, not a database that merely speaks its protocol.");
     }
 
-    /** {@code more} is the number of other shared keys. */
-    static Problem sharedKey(Key key, int more, String application, String namespace) {
-        return new Problem(
-                "SHARED_KEY",
-                "The application " + application + " claims the key " + key
-                        + (more == 0 ? "" : " (and " + more + " more of this node's keys)") + " in the same namespace, "
-                        + namespace + ", so only one of the two applications runs it.",
-                "Give each application a namespace of its own. If both are meant to share the key, give them the same"
-                        + " application name.");
-    }
-
     private static final String ONE_SERVICE =
             "Give all nodes of a namespace the same lock service: PostgresLocks (--postgres)"
                     + " or JdbcLocks (--jdbc).";
@@ -438,8 +427,15 @@ public final class Problems {
         return last.getMessage() + ".";
     }
 
-    /** Whether a refusal may end by itself, for instance when a standby is promoted or a pooler has its server back. */
-    static boolean mayPass(Problem problem) {
+    /** Whether a refusal may end by itself, when a server is back or other sessions have left. */
+    public static boolean mayPass(Problem problem) {
+        return mayPassSoon(problem)
+                || List.of("LOCK_TABLE_FULL", "NOTIFY_QUEUE_FULL", "OUT_OF_MEMORY", "LEDGER_NOT_KEPT")
+                        .contains(problem.code());
+    }
+
+    /** Whether a refusal may end at any moment, for instance when a standby is promoted or a pooler has its server back. */
+    static boolean mayPassSoon(Problem problem) {
         return List.of("IN_RECOVERY", "READ_ONLY", "CONNECTION_REFUSED", "TOO_MANY_CONNECTIONS")
                 .contains(problem.code());
     }

@@ -150,7 +150,7 @@ final class TakeoverRehearsal implements Claimant {
         };
         SessionSettings settings = new SessionSettings(
                 Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false, false);
-        PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), Listen.OFF, NAME);
+        PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), Listen.OFF);
         session.start();
         session.claim(Key.number(1), LockId.of(1), this).withdraw();
         CompletableFuture<List<Key>> unreleased = new CompletableFuture<>();

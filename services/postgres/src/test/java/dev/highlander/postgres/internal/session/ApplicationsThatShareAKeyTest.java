@@ -7,150 +7,16 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.PostgresLocks;
-import dev.highlander.postgres.internal.protocol.LockId;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two applications that claim one key exclude each other. Both must say so, or one waits for ever and nobody knows why. */
 class ApplicationsThatShareAKeyTest {
-    private static final long SECOND = 1_000_000_000L;
     private static final Key RELAY = Key.of("relay");
-    private static final Map<LockId, Key> KEYS = Map.of(
-            LockId.of(RELAY, Namespace.DEFAULT), RELAY, LockId.of(Key.of("own"), Namespace.DEFAULT), Key.of("own"));
-    private static final Map<LockId, Key> OTHERS = Map.of(LockId.of(RELAY, Namespace.DEFAULT), RELAY);
-
-    private final Applications orders = new Applications("orders", Namespace.DEFAULT);
-    private final Applications billing = new Applications("billing & more", Namespace.DEFAULT);
-
-    @Test
-    void both_learn_of_it_and_then_fall_silent() {
-        orders.keysChanged();
-        List<String> said = orders.take(0);
-        assertThat(said).containsExactly("app orders");
-        for (int round = 0; !said.isEmpty(); round++) {
-            assertThat(round).isLessThan(5);
-            said.forEach(message -> billing.heard(message, OTHERS, 0));
-            List<String> answers = billing.take(0);
-            answers.forEach(message -> orders.heard(message, KEYS, 0));
-            said = orders.take(0);
-        }
-
-        assertThat(orders.problem())
-                .get()
-                .extracting(Problem::what)
-                .asString()
-                .contains("billing & more", "relay", "default");
-        assertThat(billing.problem()).get().extracting(Problem::what).asString().contains("application orders ");
-    }
-
-    @Test
-    void one_that_has_left_is_forgotten() {
-        orders.heard(
-                "keys billing 038e89c2ecadc62d "
-                        + LockId.of(RELAY, Namespace.DEFAULT).wire(),
-                KEYS,
-                0);
-        assertThat(orders.take(0)).hasSize(2);
-        assertThat(orders.take(61 * SECOND)).containsExactly("app orders");
-        assertThat(orders.problem()).isPresent();
-        assertThat(orders.take(200 * SECOND)).containsExactly("app orders");
-        assertThat(orders.problem()).isEmpty();
-        assertThat(orders.take(400 * SECOND)).isEmpty();
-    }
-
-    @Test
-    void many_introductions_at_once_get_one_answer() {
-        for (int node = 0; node < 100; node++) {
-            orders.heard("app billing", OTHERS, 0);
-        }
-        assertThat(orders.take(0)).hasSize(1);
-        orders.heard("app billing", OTHERS, 0);
-        assertThat(orders.take(SECOND / 2)).isEmpty();
-        assertThat(orders.take(SECOND)).hasSize(1);
-    }
-
-    @Test
-    void nodes_of_one_application_and_nonsense_are_ignored() {
-        for (String payload : List.of(
-                "app orders",
-                "keys orders " + LockId.of(RELAY, Namespace.DEFAULT).wire(),
-                "keys",
-                "app",
-                "keys billing",
-                "keys %zz x",
-                "keys billing zz")) {
-            orders.heard(payload, KEYS, 0);
-        }
-        assertThat(orders.take(0)).isEmpty();
-        assertThat(orders.problem()).isEmpty();
-    }
-
-    @Test
-    void many_keys_fit_into_notifications() {
-        Map<LockId, Key> many = new HashMap<>();
-        for (int i = 0; i < 1000; i++) {
-            many.put(LockId.of(i), Key.of("key " + i));
-        }
-        Applications wordy = new Applications("ß".repeat(1000), Namespace.DEFAULT);
-        wordy.heard("app orders", many, 0);
-        assertThat(wordy.take(0))
-                .hasSize(4)
-                .allSatisfy(message -> assertThat(message).hasSizeLessThan(8000));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "com.acme.Relay --port 80, com.acme.Relay",
-        "/app/orders-1.2.3-SNAPSHOT.jar, orders",
-        "order-service.jar, order-service",
-        "orders-a1b2c3d.jar, orders",
-        "orders-main-a1b2c3d4-SNAPSHOT.jar, orders-main",
-        "C:\\apps\\orders_v2.jar x, orders",
-        "C:\\Program Files\\orders.jar --lib x.jar, orders",
-        "com.acme.Relay --lib /x.jar, com.acme.Relay",
-        "/usr/lib/highlander/lib/highlander.jar run, highlander",
-        "dev.highlander.cli.Main run,",
-        "'',",
-    })
-    void an_application_is_known_by_what_its_jvm_runs(String command, String name) {
-        assertThat(Applications.of(command, List.of("com.acme.orders.Relay"))).isEqualTo(name);
-    }
-
-    /** All applications of a framework, and many in containers, are started by the same name. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "target/quarkus-app/quarkus-run.jar",
-                "/app.jar --port 80",
-                "org.apache.catalina.startup.Bootstrap start",
-                "org.springframework.boot.loader.launch.JarLauncher",
-            })
-    void where_its_jvm_runs_a_launcher_it_is_known_by_the_package_that_opens_the_locks(String command) {
-        assertThat(Applications.of(
-                        command,
-                        List.of(
-                                "dev.highlander.postgres.PostgresLocks",
-                                "dev.highlander.spring.LocksFactory",
-                                "org.springframework.beans.factory.support.ConstructorResolver",
-                                "java.util.Optional",
-                                "com.acme.orders.Orders",
-                                "com.acme.Main")))
-                .isEqualTo("com.acme.orders");
-        assertThat(Applications.of(command, List.of("MailRelay"))).isEqualTo("MailRelay");
-        assertThat(Applications.of(command, List.of("java.lang.Thread")))
-                .isNotNull()
-                .isEqualTo(Applications.of(command, List.of()));
-    }
 
     @Test
     @Tag("thorough")

@@ -43,6 +43,8 @@ public class StoreProtocol {
     private final List<Life> ended = new ArrayList<>();
 
     private long createAt;
+    private long deleteAt = Long.MIN_VALUE;
+    private boolean needsRoom;
     private boolean mayTake = true;
     private boolean isReady;
     private boolean isClosing;
@@ -215,6 +217,14 @@ public class StoreProtocol {
         }
     }
 
+    /** Says that the store has refused a write. Call this before {@link #failed}. */
+    public void refused(Action.Write write, long now) {
+        if (write instanceof Action.Delete) {
+            deleteAt = now + rules.lease().nanos(); // or deletions that always fail would crowd out takes
+        }
+        needsRoom |= write instanceof Action.Create && isOwnLife(write.name()) && !identity.isVisitor();
+    }
+
     /** A creation without a reply is never repeated under the same id, because its birth would be unknown. */
     private void notWritten(Life present, long wait, long now) {
         if (present.latest == null) {
@@ -269,6 +279,10 @@ public class StoreProtocol {
             next.beatAt = now.at() + rules.lease().heartbeat();
             life = next;
             actions.write(writes.newLife(next, now), null);
+            if (needsRoom) { // spent lives may fill a quota
+                needsRoom = false;
+                tendOthers(next, now);
+            }
         }
     }
 
@@ -367,7 +381,8 @@ public class StoreProtocol {
             boolean isOld = other.content().written() > 0 && age > (other.isOver() ? still / 1000 : DAY_MICROS);
             boolean standsStill = actions.hasCome(other.seenAt() + still, now.at());
             boolean isSpent = (other.isOver() ? isOld || standsStill : isOld && other.seenAt() <= present.began.at())
-                    && view.keysOf(other.name()).isEmpty();
+                    && view.keysOf(other.name()).isEmpty()
+                    && actions.hasCome(deleteAt, now.at());
             if ((isSpent || (standsStill && !other.isOver())) && actions.mayWrite(other.name(), other, now.at())) {
                 actions.write(isSpent ? new Action.Delete(other.item()) : writes.over(other.item(), now), other);
                 if (keys.wantsAnyOf(other.name())) {

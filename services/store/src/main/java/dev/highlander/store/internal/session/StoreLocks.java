@@ -1,5 +1,6 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.shared.SharedKeys;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -21,18 +22,21 @@ import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.spi.Store;
 import dev.highlander.time.Time;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The locks of one node in a {@link Store}. */
 public final class StoreLocks implements Locks {
     /** A question and its answer are one write each. The rest is for a busy server. */
     public static final Duration ANSWER_TIME = Duration.ofSeconds(3);
 
+    private final Store store;
     private final Node node;
     private final Identity identity;
     private final Guarantee guarantee;
@@ -40,6 +44,7 @@ public final class StoreLocks implements Locks {
     private final Time time;
     private final String where;
     private final StoreSession session;
+    private final SharedKeys sharedKeys;
     private volatile boolean closed;
 
     public StoreLocks(
@@ -50,7 +55,9 @@ public final class StoreLocks implements Locks {
             StoreRules rules,
             Function<Key, Optional<String>> sharedNames,
             Time time,
-            Site site) {
+            Site site,
+            @Nullable String application) {
+        this.store = store;
         this.node = node;
         this.identity = identity;
         this.guarantee = guarantee;
@@ -58,6 +65,8 @@ public final class StoreLocks implements Locks {
         this.time = time;
         this.where = site.name();
         this.session = new StoreSession(store, rules, node, identity, time, site);
+        this.sharedKeys = new SharedKeys(identity.namespace(), session.conditions, Troubles.LOG);
+        sharedKeys.watch(this, application);
     }
 
     @Override
@@ -66,7 +75,9 @@ public final class StoreLocks implements Locks {
         if (closed) {
             throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
         }
-        return session.claim(key, nameOf(key), sharedNames.apply(key.normal()).isPresent(), claimant);
+        return sharedKeys.add(
+                key,
+                session.claim(key, nameOf(key), sharedNames.apply(key.normal()).isPresent(), claimant));
     }
 
     private String nameOf(Key key) {
@@ -78,13 +89,12 @@ public final class StoreLocks implements Locks {
     public CompletionStage<Optional<Holder>> holder(Key key) {
         String name = nameOf(key);
         return CompletableFuture.supplyAsync(
-                () -> read(name)
-                        .flatMap(record -> StoreDirectory.holder(
-                                record,
-                                record.life().isEmpty()
-                                        ? null
-                                        : read(record.life()).orElse(null))),
-                work -> time.fork("highlander-holder", work));
+                () -> read(name).flatMap(this::holderOf), work -> time.fork("highlander-holder", work));
+    }
+
+    private Optional<Holder> holderOf(Reading key) {
+        Reading life = key.life().isEmpty() ? null : read(key.life()).orElse(null);
+        return StoreDirectory.holder(key, life).filter(any -> life == null || !session.silentLives.has(life));
     }
 
     private Optional<Reading> read(String name) {
@@ -99,6 +109,16 @@ public final class StoreLocks implements Locks {
     @Override
     public Condition condition() {
         return session.conditions.present();
+    }
+
+    @Override
+    public List<Condition.Problem> problems() {
+        return session.conditions.problems();
+    }
+
+    @Override
+    public boolean mayPass(Condition.Problem refusal) {
+        return store.mayPass(refusal);
     }
 
     @Override

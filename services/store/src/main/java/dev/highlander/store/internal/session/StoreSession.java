@@ -47,6 +47,7 @@ final class StoreSession {
     final Listeners<Check> checks = new Listeners<>();
     final MessageBoard messages;
     final StoreNotes notes;
+    final SilentLives silentLives = new SilentLives();
 
     private final Store store;
     private final StoreRules rules;
@@ -183,8 +184,9 @@ final class StoreSession {
         }
         actions.forEach(this::carryOut);
         if (!protocol.isClosing()) { // the end of the life is then no trouble
-            conditions.become(
-                    troubles.condition(wasReady, notesRead == notesWanted, store.warning()), telling::execute);
+            List<Condition.Problem> warnings = store.warnings();
+            conditions.warn(troubles, warnings, telling::execute);
+            conditions.become(troubles.condition(wasReady, notesRead == notesWanted, warnings), telling::execute);
         }
         if (protocol.isFinished()) {
             end();
@@ -249,6 +251,7 @@ final class StoreSession {
                 lifelines.connected(server); // not on the work thread, because it may look up a name
                 on(() -> {
                     troubles.note(Kind.VIEW, null);
+                    silentLives.listed(items, time.instant());
                     protocol.listed(number, items, time.nanos());
                 });
             }
@@ -276,7 +279,9 @@ final class StoreSession {
         on(() -> {
             if (number == view) {
                 troubles.note(Kind.VIEW, failure);
-                protocol.viewEnded(number, time.nanos());
+                // A holder can't pause, because only a view confirms its heartbeats.
+                long pause = claimants.holdAny() ? 0 : pauseAfter(failure);
+                work.at(time.nanos() + pause, () -> handle(() -> protocol.viewEnded(number, time.nanos())));
             }
         });
     }
@@ -291,10 +296,16 @@ final class StoreSession {
                     if (failure == null) {
                         protocol.replied(write, result, time.nanos());
                     } else {
-                        long pause = troubles.explain(failure).pause().toNanos();
-                        protocol.failed(write, Math.min(pause, LONGEST_PAUSE_NANOS), time.nanos());
+                        if (troubles.explain(failure).isRefusal()) {
+                            protocol.refused(write, time.nanos());
+                        }
+                        protocol.failed(write, pauseAfter(failure), time.nanos());
                     }
                 }));
+    }
+
+    private long pauseAfter(Throwable failure) {
+        return Math.min(troubles.explain(failure).pause().toNanos(), LONGEST_PAUSE_NANOS);
     }
 
     private Optional<Item> execute(Action.Write write) {
@@ -327,7 +338,8 @@ final class StoreSession {
                         notesRead = wanted;
                         protocol.allowTakes(true);
                     } else if (wanted == notesWanted) {
-                        work.at(time.nanos() + NOTES_AGAIN_NANOS, this::readNotes);
+                        long pause = pauseAfter(Objects.requireNonNullElse(failure.getCause(), failure));
+                        work.at(time.nanos() + Math.max(pause, NOTES_AGAIN_NANOS), this::readNotes);
                     }
                 }));
     }

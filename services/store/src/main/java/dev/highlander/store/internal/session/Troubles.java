@@ -5,8 +5,10 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.store.spi.StoreException;
 import java.lang.System.Logger.Level;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The present failures of a node's requests, and the condition that follows from them. Each is logged when it begins. */
@@ -23,7 +25,7 @@ final class Troubles {
 
     private final String where;
     private final Map<Kind, StoreException> failures = new EnumMap<>(Kind.class);
-    private Optional<Problem> warning = Optional.empty();
+    private List<Problem> warnings = List.of();
     private boolean wasReady;
 
     Troubles(String where) {
@@ -60,16 +62,16 @@ final class Troubles {
         failures.computeIfPresent(Kind.OTHER, (kind, failure) -> failure.isRefusal() ? failure : null);
     }
 
-    Condition condition(boolean isConfirmed, boolean hasNotes, Optional<Problem> ofStore) {
+    Condition condition(boolean isConfirmed, boolean hasNotes, List<Problem> ofStore) {
         boolean isReady = isConfirmed && hasNotes;
-        if (ofStore.isPresent() && !ofStore.equals(warning)) {
-            LOG.log(Level.WARNING, "{0}", ofStore.get());
-        }
-        warning = ofStore;
+        ofStore.stream().filter(each -> !warnings.contains(each)).forEach(each -> LOG.log(Level.WARNING, "{0}", each));
+        warnings = ofStore;
         wasReady |= isReady;
         StoreException first = failures.values().stream().findFirst().orElse(null);
         if (isReady) {
-            return new Condition(Condition.Phase.READY, first == null ? warning : Optional.of(first.problem()));
+            return new Condition(
+                    Condition.Phase.READY,
+                    first == null ? warnings.stream().findFirst() : Optional.of(first.problem()));
         }
         if (first == null) {
             return wasReady && !isConfirmed
@@ -80,6 +82,10 @@ final class Troubles {
                                     "Highlander keeps trying. If this lasts, check the load of the server and of this machine."))
                     : Condition.connecting();
         }
-        return first.isRefusal() ? Condition.refused(first.problem()) : Condition.connecting(first.problem());
+        // A node can work although other writes are refused, as without the right to delete.
+        boolean isNeeded = !failures.keySet().equals(Set.of(Kind.OTHER));
+        return first.isRefusal() && isNeeded
+                ? Condition.refused(first.problem())
+                : Condition.connecting(first.problem());
     }
 }

@@ -1,0 +1,116 @@
+package dev.highlander.internal.shared;
+
+import dev.highlander.internal.crypto.Sha256;
+import dev.highlander.lock.Claim;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Namespace;
+import dev.highlander.spi.Conditions;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs {@link Applications} for one node, and reports {@code SHARED_KEY}. It needs no thread, because it acts when the lock service
+ * reports a text or a confirmed check.
+ */
+public final class SharedKeys {
+    private static final int HASH_DIGITS = 16;
+
+    private final Namespace namespace;
+    private final Conditions conditions;
+    private final System.Logger log;
+    // Guarded by this.
+    private final IdentityHashMap<Claim, Key> claims = new IdentityHashMap<>();
+    /** The claimed keys by their hashes; null after a change. Many nodes may ask at once, and there may be thousands of keys. */
+    private @Nullable Map<String, Key> hashed;
+
+    private boolean hasNews;
+    // Used on the thread of the lock service's listeners.
+    private Optional<Problem> shown = Optional.empty();
+
+    public SharedKeys(Namespace namespace, Conditions conditions, System.Logger log) {
+        this.namespace = namespace;
+        this.conditions = conditions;
+        this.log = log;
+    }
+
+    /** Begins to watch. If {@code application} is null, this JVM and the callers of this method give the name. */
+    public void watch(Locks locks, @Nullable String application) {
+        String name = application == null ? ApplicationName.ofThisJvm() : application;
+        if (name == null) {
+            return;
+        }
+        Applications applications = new Applications(name, namespace);
+        Messages messages = locks.messages().orElseThrow();
+        messages.listen(text -> {
+            if (text.startsWith(Applications.INTRODUCTION)) {
+                applications.heard(text, hashed(), locks.time().nanos());
+                act(applications, locks, messages);
+            }
+        });
+        locks.listen(this::note);
+        locks.listenToChecks(check -> {
+            if (locks.condition().phase() == Condition.Phase.READY && takeNews()) {
+                applications.keysChanged();
+            }
+            act(applications, locks, messages);
+        });
+    }
+
+    /** Counts {@code key} until the returned claim is withdrawn. Numeric keys don't count, because they exist to be shared. */
+    public synchronized Claim add(Key key, Claim claim) {
+        if (!(key.normal() instanceof Key.Named)) {
+            return claim;
+        }
+        claims.put(claim, key);
+        hashed = null;
+        hasNews = true;
+        return () -> {
+            remove(claim);
+            claim.withdraw();
+        };
+    }
+
+    private synchronized void remove(Claim claim) {
+        claims.remove(claim);
+        hashed = null;
+    }
+
+    /** A node that was away may have missed an introduction. */
+    private synchronized void note(Condition condition) {
+        hasNews |= condition.phase() != Condition.Phase.READY;
+    }
+
+    private synchronized boolean takeNews() {
+        boolean had = hasNews && !claims.isEmpty();
+        hasNews = false;
+        return had;
+    }
+
+    private synchronized Map<String, Key> hashed() {
+        if (hashed == null) {
+            hashed = new HashMap<>();
+            for (Key key : claims.values()) {
+                hashed.put(Sha256.of(key, namespace).substring(0, HASH_DIGITS), key);
+            }
+        }
+        return hashed;
+    }
+
+    private void act(Applications applications, Locks locks, Messages messages) {
+        MessageCodec.send(messages, applications.take(locks.time().nanos()));
+        Optional<Problem> problem = applications.problem();
+        if (!problem.equals(shown)) {
+            shown = problem;
+            problem.ifPresent(clash ->
+                    log.log(System.Logger.Level.WARNING, "node " + locks.node().name() + ": " + clash));
+            conditions.warn(this, problem.stream().toList(), Runnable::run);
+        }
+    }
+}
