@@ -1,7 +1,10 @@
 package dev.highlander.redis.internal;
 
 import dev.highlander.redis.internal.RedisUrl.Address;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -26,19 +29,21 @@ final class Link implements AutoCloseable {
     final Address address;
     final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    private final Socket plain = new Socket();
+    /** The position among the addresses of the host's name: the one to try first, and later the one that has answered. */
+    int position;
+
+    private volatile Socket plain = new Socket();
     private Socket socket = plain;
     private final Connection jedis = new Connection(() -> socket);
 
-    Link(Address address) {
+    Link(Address address, int position) {
+        this.position = position;
         this.address = address;
     }
 
-    void connect(Optional<SSLContext> tls, List<String> login) {
+    void connect(Optional<SSLContext> tls, List<String> login, long nanosLeft) {
         try {
-            plain.setTcpNoDelay(true);
-            plain.setKeepAlive(true);
-            plain.connect(new InetSocketAddress(address.host(), address.port()));
+            reach(InetAddress.getAllByName(address.host()), nanosLeft);
             if (tls.isPresent()) {
                 SSLSocket secure = (SSLSocket)
                         tls.get().getSocketFactory().createSocket(plain, address.host(), address.port(), true);
@@ -60,6 +65,49 @@ final class Link implements AutoCloseable {
                         ? new JedisDataException("WRONGPASS")
                         : e;
             }
+        }
+    }
+
+    /** Tries each address of the host's name. One that stays silent gets only its share of the time. */
+    void reach(InetAddress[] all, long nanosLeft) throws IOException {
+        int shareMillis = (int) Math.max(1, nanosLeft / 1_000_000 / all.length);
+        for (int left = all.length; ; left--) {
+            plain = new ReadOnSocket();
+            if (closed.isDone()) {
+                plain.close();
+            }
+            try {
+                plain.setTcpNoDelay(true);
+                plain.setKeepAlive(true);
+                plain.connect(
+                        new InetSocketAddress(all[Math.floorMod(position, all.length)], address.port()),
+                        left == 1 ? 0 : shareMillis);
+                socket = plain;
+                return;
+            } catch (IOException e) {
+                plain.close();
+                position++;
+                if (left == 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** A server that refuses a client says why, and hangs up. "Broken pipe" would hide that reason, so this socket goes on to read it. */
+    private static final class ReadOnSocket extends Socket {
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return new FilterOutputStream(super.getOutputStream()) {
+                @Override
+                public void write(byte[] bytes, int from, int length) {
+                    try {
+                        out.write(bytes, from, length);
+                    } catch (IOException hungUp) {
+                        // A read follows each write, and reports the reason or the end of the connection.
+                    }
+                }
+            };
         }
     }
 

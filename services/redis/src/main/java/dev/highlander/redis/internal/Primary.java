@@ -75,13 +75,10 @@ final class Primary implements AutoCloseable {
         return inTurn(deadline, () -> {
             Link link = connected(deadline);
             return within(link, deadline, () -> {
-                Reply reply = run(link, shelf, request, arguments);
-                while (reply.is("unproved")) { // the request was not carried out
-                    awaitMajority(link, deadline);
-                    proved = reply.text(1);
-                    warnings.proved(reply);
-                    reply = run(link, shelf, request, arguments);
+                for (String due : warnings.toInspect(shelf)) {
+                    warnings.inspected(due, runProved(link, due, "inspect", List.of(), deadline));
                 }
+                Reply reply = runProved(link, shelf, request, arguments, deadline);
                 if (reply.is("written")) {
                     awaitMajority(link, deadline);
                 }
@@ -110,6 +107,17 @@ final class Primary implements AutoCloseable {
             throw problems.ofOutput(String.valueOf(refused.getMessage()), command == Command.GET);
         }
         return answer;
+    }
+
+    private Reply runProved(Link link, String shelf, String request, List<String> arguments, long deadline) {
+        Reply reply = run(link, shelf, request, arguments);
+        while (reply.is("unproved")) { // the request was not carried out
+            awaitMajority(link, deadline);
+            proved = reply.text(1);
+            warnings.proved(reply);
+            reply = run(link, shelf, request, arguments);
+        }
+        return reply;
     }
 
     private Reply run(Link link, String shelf, String request, List<String> arguments) {
@@ -150,11 +158,11 @@ final class Primary implements AutoCloseable {
     Link subscribe(long deadline) {
         return inTurn(deadline, () -> {
             Link requests = connected(deadline);
-            Link link = link(requests.address);
+            Link link = link(requests.address, requests.position);
             hints = link;
             try {
                 within(link, deadline, () -> {
-                    link.connect(url.tls, url.login);
+                    link.connect(url.tls, url.login(), deadline - time.nanos());
                     return link.call(Command.SUBSCRIBE, List.of(channel()));
                 });
             } catch (StoreException e) {
@@ -169,12 +177,12 @@ final class Primary implements AutoCloseable {
         if (current != null && !current.closed.isDone()) {
             return current;
         }
-        Link link = link(url.master.isEmpty() ? url.addresses.get(0) : askSentinels(url.master.get(), deadline));
+        Link link = link(url.master.isEmpty() ? url.addresses.get(0) : askSentinels(url.master.get(), deadline), 0);
         current = link;
         proved = "";
         var unused = link.closed.thenRun(() -> Optional.ofNullable(hints).ifPresent(Link::close));
         return within(link, deadline, () -> {
-            link.connect(url.tls, url.login);
+            link.connect(url.tls, url.login(), deadline - time.nanos());
             if (url.database != 0) {
                 link.call(Command.SELECT, List.of(Integer.toString(url.database)));
             }
@@ -182,16 +190,16 @@ final class Primary implements AutoCloseable {
         });
     }
 
-    /** Begins with another Sentinel each time, because one that is cut off goes on naming the old primary. */
+    /** Begins with another Sentinel each time, also among those of one name, because one that is cut off goes on naming the old primary. */
     private Address askSentinels(String master, long deadline) {
         int count = url.addresses.size();
         StoreException refusal = null;
         for (int left = count; ; left--) {
-            nextSentinel = (nextSentinel + 1) % count;
+            nextSentinel++;
             long share = time.nanos() + (deadline - time.nanos()) / (left + 1);
-            try (Link sentinel = link(url.addresses.get(nextSentinel))) {
+            try (Link sentinel = link(url.addresses.get(Math.floorMod(nextSentinel, count)), nextSentinel / count)) {
                 return within(sentinel, share, () -> {
-                    sentinel.connect(url.tls, url.sentinelLogin);
+                    sentinel.connect(url.tls, url.sentinelLogin, share - time.nanos());
                     List<String> named =
                             Link.texts(sentinel.call(Command.SENTINEL, List.of("get-master-addr-by-name", master)));
                     if (named.isEmpty()) {
@@ -208,8 +216,8 @@ final class Primary implements AutoCloseable {
         }
     }
 
-    private Link link(Address address) {
-        Link link = new Link(address);
+    private Link link(Address address, int position) {
+        Link link = new Link(address, position);
         open.add(link);
         var unused = link.closed.thenRun(() -> open.remove(link));
         if (isClosed) {
@@ -251,7 +259,7 @@ final class Primary implements AutoCloseable {
         }
     }
 
-    Optional<Problem> warning() {
+    List<Problem> warnings() {
         return warnings.present();
     }
 

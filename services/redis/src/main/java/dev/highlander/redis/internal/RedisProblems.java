@@ -4,12 +4,21 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.redis.internal.RedisUrl.Address;
 import dev.highlander.store.spi.StoreException;
 import java.security.cert.CertificateException;
+import java.util.Set;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Turns the failures of requests into problems with a remedy. */
 final class RedisProblems {
+    /** Keys of other applications expire, and the name of a hosted server leads to a replica during a failover. */
+    static final Set<String> PASSING = Set.of("OUT_OF_MEMORY", "REPLICA");
+
+    /** The alerts of TLS by which a server refuses a client's certificate. */
+    private static final String CERTIFICATE_ALERT =
+            ".*\\b(certificate_(required|unknown|expired|revoked)|bad_certificate|unknown_ca)";
+
     private static final String TRIES_AGAIN = "Highlander keeps trying.";
     private static final String NO_RIGHT = "(?s)(NOPERM|ERR ACL|ERR The user executing).*";
 
@@ -28,7 +37,7 @@ final class RedisProblems {
                 throw refusal(
                         "NO_INFO",
                         url + " does not let scripts read INFO, so Highlander could not notice lost writes.",
-                        "Give the user the right +info, or use a server that has this command.");
+                        "Give the user the right +info. If your provider denies it, use another lock service: Postgres, SQL tables, Kubernetes or a peer cluster.");
             case "more-servers" ->
                 throw refusal(
                         "MORE_SERVERS",
@@ -51,6 +60,13 @@ final class RedisProblems {
                     "CERTIFICATE",
                     who + " has a certificate that is not trusted: " + reason.getMessage() + ".",
                     "Give ca-file the certificate of its authority, and use a host name that the certificate has.");
+        }
+        if (reason instanceof SSLException
+                && String.valueOf(reason.getMessage()).matches(CERTIFICATE_ALERT)) {
+            return refusal(
+                    "CLIENT_CERTIFICATE",
+                    who + " demands a client certificate that it trusts: " + reason.getMessage() + ".",
+                    "Give Highlander an SSLContext or an SSL bundle with one, or set tls-auth-clients no on the server.");
         }
         return outage(
                 "UNREACHABLE",
@@ -91,7 +107,7 @@ final class RedisProblems {
                     who + " is out of memory, and refuses heartbeats.",
                     "Free some memory there, or raise its maxmemory.");
         }
-        return error.matches("(?s)(LOADING|BUSY|NOREPLICAS|ERR max number of clients).*")
+        return error.matches("(?s)(LOADING|BUSY|MISCONF|NOREPLICAS|ERR max number of clients).*")
                 ? outage("UNAVAILABLE", said, TRIES_AGAIN, null)
                 : refusal(
                         "REFUSED",

@@ -48,6 +48,7 @@ public final class RedisProvider implements LockServiceProvider {
                 "sentinel-user",
                 "sentinel-password",
                 "stop-on-outage",
+                "application",
                 Listen.SETTING);
     }
 

@@ -29,6 +29,11 @@ final class RedisService extends StoreService {
         return new RedisStore(url, limit, time());
     }
 
+    @Override
+    protected Optional<String> application() {
+        return url.settings.get("application");
+    }
+
     /** A promoted replica looks like a single server, so only the user can know how many servers make a majority. */
     @Override
     public Guarantee guarantee(Lease lease) {

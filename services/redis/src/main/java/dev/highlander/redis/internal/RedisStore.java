@@ -98,7 +98,17 @@ final class RedisStore implements Store {
 
     @Override
     public Optional<Problem> warning() {
-        return primary.warning();
+        return warnings().stream().findFirst();
+    }
+
+    @Override
+    public List<Problem> warnings() {
+        return primary.warnings();
+    }
+
+    @Override
+    public boolean mayPass(Problem refusal) {
+        return RedisProblems.PASSING.contains(refusal.code());
     }
 
     @Override

@@ -43,8 +43,7 @@ final class RedisUrl {
 
     final int database;
     final Optional<SSLContext> tls;
-    /** The arguments of {@code AUTH}; empty without a log-in. */
-    final List<String> login;
+    private volatile List<String> login;
 
     final List<String> sentinelLogin;
     final boolean hasSecret;
@@ -90,6 +89,17 @@ final class RedisUrl {
         sentinelLogin = login(url.get("sentinel-user"), url.get("sentinel-password"));
         hasSecret = password.isPresent() || url.isInUrl("password") || url.isInUrl("sentinel-password");
         checkSentinels(hasSentinels);
+    }
+
+    /** The arguments of {@code AUTH}; empty without a log-in. The password's file is read each time, because it may be rotated. */
+    List<String> login() {
+        Optional<String> user = login.size() > 1 ? Optional.of(login.get(0)) : Optional.empty();
+        try {
+            settings.secretInFile("password-file").ifPresent(password -> login = login(user, Optional.of(password)));
+        } catch (IllegalArgumentException beingReplaced) {
+            // The last password serves until the server refuses it.
+        }
+        return login;
     }
 
     String hosts() {

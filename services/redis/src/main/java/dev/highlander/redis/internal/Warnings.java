@@ -2,19 +2,29 @@ package dev.highlander.redis.internal;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.time.Time;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The things that an operator should know about a server that works. A recent loss comes first. */
 final class Warnings {
     /** A loss is reported for this long, so that monitoring sees it. */
     private static final long LOSS_SECONDS = 300;
 
+    private static final long INSPECT_AGAIN_NANOS = 60_000_000_000L;
+
     private final RedisUrl url;
     private final Time time;
     private String generation = "";
     private Optional<Problem> loss = Optional.empty();
     private long lossUntil;
+    /** When each shelf that this node uses is inspected next. */
+    private final Map<String, Long> inspectAt = new HashMap<>();
+
+    private long shelfLossUntil = Long.MIN_VALUE;
     private Optional<Problem> eviction = Optional.empty();
 
     Warnings(RedisUrl url, Time time) {
@@ -22,7 +32,7 @@ final class Warnings {
         this.time = time;
     }
 
-    /** Notes the answer that names a generation, its cause and age, and the server's policy and limit of memory. */
+    /** Notes the answer that names a generation, and its cause and age. */
     synchronized void proved(Reply reply) {
         String cause = reply.text(2);
         // An empty server is new, unless this node has seen locks there.
@@ -31,9 +41,27 @@ final class Warnings {
             lossUntil = time.nanos() + TimeUnit.SECONDS.toNanos(LOSS_SECONDS - Long.parseLong(reply.text(3)));
         }
         generation = reply.text(1);
-        eviction = Optional.of(reply.text(4))
+        inspectAt.replaceAll((shelf, at) -> time.nanos());
+    }
+
+    /** Returns the shelves to inspect before a request to {@code shelf}. */
+    synchronized List<String> toInspect(String shelf) {
+        long now = time.nanos();
+        inspectAt.putIfAbsent(shelf, now);
+        return inspectAt.entrySet().stream()
+                .filter(next -> next.getValue() <= now)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Notes the server's policy and limit of memory, and how many seconds ago a node found that the shelf had vanished. */
+    synchronized void inspected(String shelf, Reply reply) {
+        inspectAt.put(shelf, time.nanos() + INSPECT_AGAIN_NANOS);
+        long left = LOSS_SECONDS - Long.parseLong(reply.text(3));
+        shelfLossUntil = Math.max(shelfLossUntil, time.nanos() + TimeUnit.SECONDS.toNanos(left));
+        eviction = Optional.of(reply.text(1))
                 .filter(policy ->
-                        policy.startsWith("allkeys-") && !reply.text(5).equals("0"))
+                        policy.startsWith("allkeys-") && !reply.text(2).equals("0"))
                 .map(policy -> new Problem(
                         "EVICTION",
                         url + " has maxmemory-policy " + policy
@@ -57,8 +85,20 @@ final class Warnings {
                 "If this repeats, find out why the replica loses its connection.");
     }
 
-    synchronized Optional<Problem> present() {
-        return loss.filter(any -> time.nanos() < lossUntil).or(this::unstated).or(() -> eviction);
+    private Optional<Problem> shelfLost() {
+        return time.nanos() >= shelfLossUntil
+                ? Optional.empty()
+                : Optional.of(new Problem(
+                        "RECORDS_LOST",
+                        url + " has evicted or deleted this namespace's pauses and drains, or its records of jobs."
+                                + " A paused singleton or a recent tick may run again.",
+                        "Check them with 'highlander status', and check the server's maxmemory-policy."));
+    }
+
+    synchronized List<Problem> present() {
+        return Stream.of(loss.filter(any -> time.nanos() < lossUntil), shelfLost(), unstated(), eviction)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     private Optional<Problem> unstated() {

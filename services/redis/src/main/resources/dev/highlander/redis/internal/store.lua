@@ -7,6 +7,8 @@
 --   .changes, .0, .1 …  the number of changes, and a ring with the names of the latest records that changed
 --   .size               the number of fields, which reveals an HDEL or HSET by hand
 --   .proof              written only so that WAIT has something to wait for
+--   .lost:HASH          for each other hash that has had records: when it was last found to have vanished, or 0
+-- Such a hash has the field .kept, so it does not vanish with its last record.
 local locks, shelf = KEYS[1], KEYS[2]
 local request, proved, servers, random, channel = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4], ARGV[5]
 local RING = 1024
@@ -70,8 +72,7 @@ if proved ~= generation then
   end
   local origin = redis.call('HMGET', locks, '.cause', '.began')
   local age = redis.call('TIME')[1] - (tonumber(origin[2]) or 0)
-  return {'unproved', generation, origin[1] or 'empty', tostring(age), field(info('memory'), 'maxmemory_policy') or '',
-    field(info('memory'), 'maxmemory') or '0'}
+  return {'unproved', generation, origin[1] or 'empty', tostring(age)}
 end
 
 -- A value is a checksum, a space, and a JSON array: birth, a random id, and the parts of the content. Returns the name, the version and
@@ -107,7 +108,24 @@ local function list()
   return records
 end
 
-if request == 'read' then
+-- Redis evicts each hash on its own. So the locks and the shelf both get a mark, and a missing one reveals the loss. Returns its time.
+local function mark()
+  local lost = redis.call('HGET', locks, '.lost:' .. shelf)
+  local isNew = not lost and shelf ~= locks and redis.call('HLEN', shelf) > 0
+  if isNew or (lost and not redis.call('HGET', shelf, '.kept')) then
+    lost = isNew and 0 or redis.call('TIME')[1]
+    if type(redis.pcall('HSET', shelf, '.kept', 1)) == 'number' then -- a full server must still answer reads
+      redis.call('HSET', locks, '.lost:' .. shelf, lost)
+      redis.call('HSET', locks, '.size', redis.call('HLEN', locks))
+    end
+  end
+  return tonumber(lost) or 0
+end
+
+if request == 'inspect' then
+  local memory, lost = info('memory'), mark()
+  return {'inspected', field(memory, 'maxmemory_policy') or '', field(memory, 'maxmemory') or '0', tostring(redis.call('TIME')[1] - lost)}
+elseif request == 'read' then
   return {'read', {(read(ARGV[6]))}}
 elseif request == 'list' then
   return {'read', list()}
@@ -149,5 +167,7 @@ else
 end
 if shelf == locks then
   announce(name)
+else
+  mark()
 end
 return {'written', {(decode(name, value))}}

@@ -30,11 +30,11 @@ class RedisUrlTest {
         RedisUrl url = read("rediss://app:a%40b@c/d+:e@[::1]/2?servers=3");
 
         assertThat(url).hasToString("Redis at [::1]:6379/2");
-        assertThat(url.login).containsExactly("app", "a@b@c/d+:e");
+        assertThat(url.login()).containsExactly("app", "a@b@c/d+:e");
         assertThat(url.tls).isPresent();
         assertThat(url.hasSecret).isTrue();
-        assertThat(read("valkey://secret@my_cache:7000/").login).containsExactly("secret");
-        assertThat(read("redis://:secret@cache").login).containsExactly("secret");
+        assertThat(read("valkey://secret@my_cache:7000/").login()).containsExactly("secret");
+        assertThat(read("redis://:secret@cache").login()).containsExactly("secret");
         assertThat(read("redis://cache").tls).isEmpty();
     }
 
@@ -43,7 +43,7 @@ class RedisUrlTest {
         RedisUrl url = read("redis-sentinel://a,b:5000?master=main&servers=3&sentinel-password=secret");
 
         assertThat(url).hasToString("Redis \"main\" of the Sentinels at a:26379,b:5000");
-        assertThat(url.login).isEmpty();
+        assertThat(url.login()).isEmpty();
         assertThat(url.sentinelLogin).containsExactly("secret");
         assertThat(url.hasSecret).isTrue();
     }
@@ -54,7 +54,11 @@ class RedisUrlTest {
 
         RedisUrl url = read(LockSettings.of("redis://app:@cache").set("password-file", file.toString()));
 
-        assertThat(url.login).containsExactly("app", "secret");
+        assertThat(url.login()).containsExactly("app", "secret");
+        Files.writeString(file, "rotated");
+        assertThat(url.login()).containsExactly("app", "rotated");
+        Files.delete(file);
+        assertThat(url.login()).containsExactly("app", "rotated");
         assertThat(url.hasSecret).isFalse();
     }
 

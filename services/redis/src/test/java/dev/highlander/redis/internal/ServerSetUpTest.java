@@ -9,11 +9,15 @@ import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.ServerCertificate;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.LockSettings;
 import dev.highlander.store.spi.Item;
 import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreException;
+import dev.highlander.testkit.ManualTime;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import redis.clients.jedis.Protocol.Command;
 
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
@@ -94,11 +99,11 @@ class ServerSetUpTest {
     }
 
     @Test
-    void tls_checks_the_authority_and_the_name_of_the_host(@TempDir Path folder) throws Exception {
+    void tls_checks_the_authority_the_host_and_the_client(@TempDir Path folder) throws Exception {
         ServerCertificate certificate = ServerCertificate.of(folder, "ip:127.0.0.1");
         Path ca = Files.writeString(folder.resolve("ca.pem"), certificate.certificate());
         int port = Ports.take();
-        fixture.server(
+        RedisServer server = fixture.server(
                 "tls-port " + port,
                 "tls-auth-clients no",
                 "tls-cert-file " + ca,
@@ -110,6 +115,11 @@ class ServerSetUpTest {
         assertThat(refusal("rediss://127.0.0.1" + rest).code()).isEqualTo("CERTIFICATE");
         assertThat(refusal("rediss://localhost" + rest + "&ca-file=" + ca).code())
                 .isEqualTo("CERTIFICATE");
+        server.command("CONFIG", "SET", "tls-auth-clients", "yes");
+        for (int i = 0; i < 5; i++) { // the server hangs up during or after the handshake
+            assertThat(refusal("rediss://127.0.0.1" + rest + "&ca-file=" + ca).code())
+                    .isEqualTo("CLIENT_CERTIFICATE");
+        }
     }
 
     @Test
@@ -164,6 +174,7 @@ class ServerSetUpTest {
     @Test
     void a_full_server_is_refused_until_it_has_room() {
         RedisServer server = fixture.server("maxmemory 1");
+        assertThat(fixture.store(server.url()).mayPass(refusal(server.url()))).isTrue();
         assertThat(refusal(server.url()).code()).isEqualTo("OUT_OF_MEMORY");
 
         server.command("CONFIG", "SET", "maxmemory", "0");
@@ -180,5 +191,52 @@ class ServerSetUpTest {
 
         assertThat(store.list(LOCKS)).isEmpty();
         assertThat(store.warning()).map(Problem::code).contains("EVICTION");
+    }
+
+    @Test
+    void a_new_policy_is_noticed_and_no_warning_hides_another() {
+        RedisServer server = fixture.server("maxmemory 100mb");
+        ManualTime time = ManualTime.create();
+        RedisUrl url = new RedisUrl(LockSettings.of("redis://127.0.0.1:" + server.port()), null);
+        Store store = fixture.closing(new RedisStore(url, Fixture.PATIENCE, time));
+        assertThat(store.create("notes", "pause", content("x"))).isPresent();
+
+        server.command("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+        server.command("DEL", "highlander:notes");
+        time.advance(Duration.ofMinutes(1));
+
+        assertThat(store.list(LOCKS)).isEmpty();
+        assertThat(store.warnings())
+                .map(Problem::code)
+                .containsExactly("RECORDS_LOST", "SERVERS_NOT_STATED", "EVICTION");
+    }
+
+    @Test
+    void a_later_node_tells_a_vanished_shelf_from_an_emptied_one() {
+        RedisServer server = fixture.server();
+        Store first = fixture.store(server.url());
+        assertThat(first.create("notes", "pause", content("x"))).isPresent();
+        assertThat(first.create("jobs", "run", content("x"))).isPresent();
+        server.command("HDEL", "highlander:notes", "pause"); // as a node of 0.3.0 does
+        server.command("DEL", "highlander:jobs");
+        assertThat(first.create("jobs", "run", content("y"))).isPresent();
+        Store later = fixture.store(server.url());
+
+        assertThat(later.list("notes")).isEmpty();
+        assertThat(later.warnings()).isEmpty();
+        assertThat(later.list("jobs")).hasSize(1);
+        assertThat(later.warnings()).map(Problem::code).containsExactly("RECORDS_LOST");
+    }
+
+    @Test
+    void each_address_of_a_name_is_tried() throws Exception {
+        InetAddress[] addresses = {InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.1")};
+        try (Link link =
+                new Link(new RedisUrl.Address("cache.test", fixture.server().port()), 0)) {
+            link.reach(addresses, Duration.ofSeconds(20).toNanos());
+
+            assertThat(Link.text(link.call(Command.PING))).isEqualTo("PONG");
+            assertThat(link.position).isOne();
+        }
     }
 }
