@@ -41,9 +41,12 @@ public final class ApiClient implements AutoCloseable {
     private static final long READ_AGAIN_NANOS = 60_000_000_000L;
 
     private static final int MOST_ABANDONED = 4;
+    /** The first request loads the JDK's client and TLS, which takes seconds on a busy machine. No hold depends on it yet. */
+    private static final Duration FIRST_LIMIT = Duration.ofSeconds(10);
 
     private final Access access;
     private final Duration limit;
+    private volatile Duration presentLimit;
 
     // Guarded by this.
     private final Deque<Future<?>> abandoned = new ArrayDeque<>();
@@ -61,11 +64,12 @@ public final class ApiClient implements AutoCloseable {
     public ApiClient(Access access, Duration limit) {
         this.access = access;
         this.limit = limit;
+        this.presentLimit = limit.compareTo(FIRST_LIMIT) > 0 ? limit : FIRST_LIMIT;
     }
 
     /** The moment of {@link System#nanoTime} at which work that begins now has to end. */
     public long deadline() {
-        return System.nanoTime() + limit.toNanos();
+        return System.nanoTime() + presentLimit.toNanos();
     }
 
     /** {@code path} begins with a slash, and its query is encoded. */
@@ -96,7 +100,7 @@ public final class ApiClient implements AutoCloseable {
         } catch (TimeoutException e) {
             timedOut(link);
             abandon(pending).forEach(old -> old.cancel(true));
-            throw Problems.timeout(limit, access);
+            throw Problems.timeout(presentLimit, access);
         } catch (ExecutionException e) {
             throw failed(e);
         } catch (InterruptedException e) {
@@ -229,6 +233,7 @@ public final class ApiClient implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality")
     private synchronized void answered(HttpClient used) {
         answers += used == client ? 1 : 0;
+        presentLimit = limit;
     }
 
     /**

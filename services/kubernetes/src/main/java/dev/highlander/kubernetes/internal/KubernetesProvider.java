@@ -39,6 +39,7 @@ public final class KubernetesProvider implements LockServiceProvider {
                 Access.CA_FILE,
                 KubernetesService.SHARE,
                 "stop-on-outage",
+                "application",
                 Listen.SETTING);
     }
 

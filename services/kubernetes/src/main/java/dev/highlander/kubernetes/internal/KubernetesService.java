@@ -30,17 +30,19 @@ final class KubernetesService extends StoreService {
 
     private final Access access;
     private final boolean stopsOnOutage;
+    private final Optional<String> application;
     /** The names of other electors' Leases, by the normal form of their keys. */
     private final Map<String, String> shared;
 
     private @Nullable ApiClient clientOfVisits; // guarded by this
 
     private KubernetesService(
-            Namespace namespace, Listen listen, Access access, Map<String, String> shared, boolean stopsOnOutage) {
+            Namespace namespace, Listen listen, Access access, Map<String, String> shared, ServiceUrl url) {
         super(namespace, listen, access.server());
         this.access = access;
         this.shared = shared;
-        this.stopsOnOutage = stopsOnOutage;
+        this.stopsOnOutage = url.isOn("stop-on-outage");
+        this.application = url.get("application");
     }
 
     static LockService of(LockSettings settings, ServiceUrl url, Context context, Path account) {
@@ -63,7 +65,7 @@ final class KubernetesService extends StoreService {
                 Listen.of(url, context),
                 Access.of(url, context.environment(), account),
                 shared,
-                url.isOn("stop-on-outage"));
+                url);
     }
 
     @Override
@@ -78,6 +80,11 @@ final class KubernetesService extends StoreService {
             clientOfVisits = new ApiClient(access, limit);
         }
         return new LeaseStore(access, clientOfVisits, false);
+    }
+
+    @Override
+    protected Optional<String> application() {
+        return application;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.highlander.store.spi.StoreException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +19,9 @@ final class LeaseStore implements Store {
     /** One silent watch is normal after a restore, and the next list cures it. */
     private static final int MOST_SILENT_WATCHES = 2;
 
+    private static final int PAGE = 500;
+    private static final String LIFE = "highlander-run-";
+
     private final Access access;
     private final ApiClient api;
     private final boolean ownsClient;
@@ -26,6 +30,8 @@ final class LeaseStore implements Store {
     private final AtomicLong events = new AtomicLong();
     private final AtomicInteger silentWatches = new AtomicInteger();
     private volatile Optional<Problem> warning = Optional.empty();
+    /** The Lease on which to try a patch before the next life is created; empty while patches are known to work. */
+    private volatile Optional<String> unpatched = Optional.of(LIFE + "probe");
 
     LeaseStore(Access access, Duration limit) {
         this(access, new ApiClient(access, limit), true);
@@ -41,26 +47,39 @@ final class LeaseStore implements Store {
     @Override
     public Optional<Item> create(String shelf, String name, Content content) {
         long deadline = api.deadline();
+        if (name.startsWith(LIFE)) {
+            // A node that may not patch would leave one Lease after the other. The server checks the right even for a
+            // missing Lease.
+            unpatched.ifPresent(lease -> label(shelf, lease, deadline));
+            unpatched = Optional.empty();
+        }
         Reply reply = api.send("POST", leases, ApiClient.JSON, Leases.creation(shelf, name, content), deadline);
         if (reply.status() != 409 || !reply.isConflict()) {
             return Optional.of(written(shelf, reply, "create"));
         }
         // No view shows a Lease without the label: one of another elector, or one that was edited.
-        Reply labelled =
-                api.send("PATCH", leases + "/" + name, ApiClient.MERGE_PATCH, Leases.labelling(shelf), deadline);
-        if (!labelled.isMissing(name) && !labelled.isConflict()) {
-            expect("Lease", labelled, "patch");
-        }
+        label(shelf, name, deadline);
         return Optional.empty();
+    }
+
+    private void label(String shelf, String name, long deadline) {
+        Reply reply = api.send("PATCH", leases + "/" + name, ApiClient.MERGE_PATCH, Leases.labelling(shelf), deadline);
+        if (!reply.isMissing(name) && !reply.isConflict()) {
+            expect("Lease", reply, "patch");
+        }
     }
 
     @Override
     public Optional<Item> replace(String shelf, Item old, Content content) {
         Object patch = Leases.replacement(shelf, old, content);
         Reply reply = api.send("PATCH", leases + "/" + old.name(), ApiClient.JSON_PATCH, patch, api.deadline());
-        return reply.isConflict() || reply.isMissing(old.name())
-                ? Optional.empty()
-                : Optional.of(written(shelf, reply, "patch"));
+        if (reply.isConflict() || reply.isMissing(old.name())) {
+            return Optional.empty();
+        }
+        if (old.name().startsWith(LIFE)) {
+            unpatched = reply.isSuccess() ? Optional.empty() : Optional.of(old.name());
+        }
+        return Optional.of(written(shelf, reply, "patch"));
     }
 
     private Item written(String shelf, Reply reply, String verb) {
@@ -85,30 +104,40 @@ final class LeaseStore implements Store {
     /** Lists, so that nodes do not need the right to get. */
     @Override
     public Optional<Item> read(String shelf, String name) {
-        return items(listing("?fieldSelector=" + encoded("metadata.name=" + name))).stream()
+        return listing("?fieldSelector=" + encoded("metadata.name=" + name)).items.stream()
                 .findFirst();
     }
 
     @Override
     public List<Item> list(String shelf) {
-        return items(listing(selecting(shelf)));
+        return listing(selecting(shelf)).items;
     }
 
-    /** A list without {@code resourceVersion} has all writes that completed before it. With the version 0, it could be stale. */
-    private Json listing(String query) {
-        return expect("LeaseList", api.get(leases + query), "list");
-    }
+    private record Listing(List<Item> items, String version) {}
 
-    private static List<Item> items(Json list) {
-        return list.at("items").elements().stream().map(Leases::item).toList();
+    /**
+     * A list without {@code resourceVersion} has all writes that completed before it. With the version 0, it could be stale. All its pages
+     * show the same moment. Each has a time limit of its own, because a long list could otherwise never arrive.
+     */
+    private Listing listing(String query) {
+        List<Item> items = new ArrayList<>();
+        String next = "";
+        while (true) {
+            Json page = expect("LeaseList", api.get(leases + query + "&limit=" + PAGE + next), "list");
+            page.at("items").elements().forEach(lease -> items.add(Leases.item(lease)));
+            if (page.text("metadata", "continue").isEmpty()) {
+                return new Listing(items, page.text("metadata", "resourceVersion"));
+            }
+            next = "&continue=" + encoded(page.text("metadata", "continue"));
+        }
     }
 
     /** A node works without a watch, because this method is then called again and again. So a refused watch is only a warning. */
     @Override
     public void follow(Viewer viewer) throws InterruptedException {
-        Json list = listing(selecting(LOCKS));
-        viewer.all(items(list));
-        String from = "&watch=true&resourceVersion=" + encoded(list.text("metadata", "resourceVersion"));
+        Listing list = listing(selecting(LOCKS));
+        viewer.all(list.items);
+        String from = "&watch=true&resourceVersion=" + encoded(list.version);
         long writesBefore = writes.get();
         long eventsBefore = events.get();
         try {
@@ -154,9 +183,17 @@ final class LeaseStore implements Store {
     /** Checks the kind, since the page of a proxy must not pass for an empty list. */
     private Json expect(String kind, Reply reply, String verb) {
         if (!reply.isSuccess() || !reply.body().text("kind").matches(kind)) {
-            throw Problems.of(reply, verb, access);
+            StoreException failure = Problems.of(reply, verb, access);
+            // A server that has just started forbids everything, even this question, until it has read its Roles.
+            boolean isStarting =
+                    reply.status() == 403 && isStarting(api.get("/readyz").status());
+            throw isStarting ? Problems.whileStarting(failure.problem()) : failure;
         }
         return reply.body();
+    }
+
+    private static boolean isStarting(int readiness) {
+        return readiness == 403 || readiness >= 500;
     }
 
     private static String selecting(String shelf) {
@@ -170,6 +207,12 @@ final class LeaseStore implements Store {
     @Override
     public Optional<Problem> warning() {
         return warning;
+    }
+
+    /** A quota has room again once spent Leases are deleted. */
+    @Override
+    public boolean mayPass(Problem refusal) {
+        return refusal.code().equals(Problems.REJECTED);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.time.Duration;
 
 /** Explains failed requests, each with its remedy. The guide lists the codes. */
 final class Problems {
+    static final String REJECTED = "REJECTED";
     private static final String TRIES_AGAIN =
             "Highlander tries again. If this lasts, check the API server and the network policies of this pod.";
 
@@ -45,20 +46,30 @@ final class Problems {
                     "Apply the FlowSchema of \"highlander schema --database kubernetes --flow-schema\", or use a longer lease.";
             return StoreException.busy(new Problem("THROTTLED", answer, remedy), reply.retryAfter());
         }
-        if (reply.status() >= 500) {
+        if (reply.status() >= 500 || reply.status() == 410) { // 410: the next page of a list has expired
             return StoreException.outage(new Problem("UNREACHABLE", answer, TRIES_AGAIN), null);
         }
         return reply.body().text("kind").equals("Status") && reply.status() != 404
-                ? refusal("REJECTED", answer, "Check the cluster's quotas and admission policies for Leases.")
+                ? refusal(
+                        REJECTED,
+                        answer,
+                        "Check the cluster's quotas and admission policies for Leases. Highlander deletes those of ended nodes.")
                 : refusal(
                         "NOT_KUBERNETES",
                         "The server at " + access.server() + " answers " + reply + ", but not as Kubernetes does.",
                         "Correct the address in the URL, or the proxy before the API server.");
     }
 
+    static StoreException whileStarting(Problem refusal) {
+        String remedy = "The server does not report that it is ready, so Highlander tries again. If this lasts: "
+                + refusal.remedy();
+        return StoreException.outage(new Problem(refusal.code(), refusal.what(), remedy), null);
+    }
+
     static StoreException timeout(Duration limit, Access access) {
         String what = "The API server at " + access.server() + " did not answer within " + DurationText.of(limit) + ".";
-        return StoreException.outage(new Problem("UNREACHABLE", what, TRIES_AGAIN), null);
+        return StoreException.outage(
+                new Problem("UNREACHABLE", what, TRIES_AGAIN + " This machine may also be overloaded."), null);
     }
 
     static StoreException of(Throwable failure, Access access) {

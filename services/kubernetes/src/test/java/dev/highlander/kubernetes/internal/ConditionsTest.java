@@ -10,10 +10,12 @@ import dev.highlander.embedded.KubernetesServer.Answer;
 import dev.highlander.embedded.KubernetesServer.Tenant;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Lease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,8 +57,36 @@ class ConditionsTest extends Scene {
     }
 
     @Test
-    void the_missing_right_to_patch_is_named() throws InterruptedException {
-        assertNothingStartsWithout("patch");
+    void the_missing_right_to_patch_is_named_before_a_lease_is_created() throws InterruptedException {
+        Tenant tenant = without("patch");
+        Highlander node = node("a", tenant.url());
+
+        assertThat(awaitProblem(node, "FORBIDDEN").phase()).isEqualTo(Phase.REFUSED);
+        assertThat(leases(tenant, "highlander-")).isEmpty();
+        assertNamesAndOutlasts("patch", tenant, node);
+        nextStart();
+    }
+
+    @Test
+    void a_server_that_has_not_read_its_roles_is_waited_for() {
+        KubernetesProxy proxy = proxy();
+        proxy.answer(request ->
+                Optional.of(new Answer(403, "{\"kind\":\"Status\",\"message\":\"User app cannot list leases\"}")));
+
+        assertThat(awaitProblem(connect("a", proxy.url(server.newTenant())), "FORBIDDEN")
+                        .phase())
+                .isEqualTo(Phase.CONNECTING);
+    }
+
+    @Test
+    void a_throttled_list_waits_as_the_server_asks() {
+        KubernetesProxy proxy = proxy();
+        proxy.answer(request -> Optional.of(TOO_MANY));
+        connect("a", proxy.url(server.newTenant()), Lease.of(Duration.ofMinutes(2)));
+
+        List<Request> tries = await().until(proxy::requests, all -> all.size() > 1);
+
+        assertThat(tries.get(1).at() - tries.get(0).at()).isGreaterThan(10_000_000_000L);
     }
 
     @Test

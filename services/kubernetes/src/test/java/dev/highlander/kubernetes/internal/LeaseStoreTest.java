@@ -3,6 +3,7 @@ package dev.highlander.kubernetes.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.embedded.KubernetesProxy;
 import dev.highlander.embedded.KubernetesServer.Tenant;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
@@ -91,5 +92,20 @@ class LeaseStoreTest extends Scene {
         assertThatThrownBy(() -> store.replace(SHELF, first, new Content("", 1, 2, -1, Map.of())))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("leaseDurationSeconds");
+    }
+
+    /** The proxy lets the real server answer with pages of one Lease. */
+    @Test
+    void a_list_is_read_page_by_page() {
+        Item second = store.create(SHELF, "second", content(2)).orElseThrow();
+        KubernetesProxy proxy = proxy();
+        proxy.answer(request ->
+                Optional.of(server.request("GET", request.path().replaceFirst("limit=\\d+", "limit=1"), "")));
+        String address = proxy.url(tenant).replaceAll("^kubernetes:|\\?.*", "");
+        Store paged = closing(
+                new LeaseStore(new Access(address, tenant.namespace(), Optional.empty(), Optional.empty()), PATIENCE));
+
+        assertThat(paged.list(SHELF)).containsExactly(first, second);
+        assertThat(proxy.requests()).hasSizeGreaterThan(1);
     }
 }

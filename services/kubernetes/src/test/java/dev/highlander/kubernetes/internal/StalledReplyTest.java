@@ -56,14 +56,14 @@ class StalledReplyTest {
 
     @Test
     @Tag("thorough")
-    void a_request_times_out_and_its_connection_ends_with_the_client() throws IOException {
+    void the_first_request_times_out_late_and_its_connection_ends_with_the_client() throws IOException {
         FutureTask<?> request = begin(() -> api.get("/"));
 
         try (Socket socket = stall()) {
             assertThat(request)
                     .failsWithin(Duration.ofMillis(PATIENCE_MILLIS))
                     .withThrowableThat()
-                    .withMessageContaining("5 s");
+                    .withMessageContaining("10 s");
             api.close();
             awaitEndOf(socket);
         }

@@ -83,8 +83,15 @@ class LockPropertiesTest {
         assertThat(of("tables:jdbc:postgresql://db/books", logIn)
                         .settings("jdbc")
                         .values())
-                .isEqualTo(Map.of("user", "anna", "password", "secret"));
-        assertThat(of("jdbc:mysql://db/books", logIn).settings("jdbc").values()).isEmpty();
+                .isEqualTo(Map.of("user", "anna", "password", "secret", "application", "orders"));
+        assertThat(of("jdbc:mysql://db/books", logIn).settings("jdbc").values()).containsOnlyKeys("application");
+    }
+
+    @Test
+    void a_store_gets_the_name_of_the_application_unless_its_url_has_one() {
+        assertThat(of("kubernetes:").settings("kubernetes").values()).containsEntry("application", "orders");
+        assertThat(of("redis://cache?application=shop").settings("redis").values())
+                .isEmpty();
     }
 
     /**

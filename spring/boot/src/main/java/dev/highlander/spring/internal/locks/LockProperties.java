@@ -155,6 +155,7 @@ final class LockProperties {
                 values.put("synchronous-heartbeats", isOn(SYNCHRONOUS));
             }
             case "jdbc" -> {
+                values.put("application", text(application));
                 values.put("schema", text(schema));
                 // The log-in of highlander.postgres is sent only to Postgres.
                 if (where.startsWith("tables:jdbc:postgresql:")) {
@@ -181,6 +182,9 @@ final class LockProperties {
         }
         if (Set.of("postgres", "jdbc", "redis", "kubernetes").contains(provider)) {
             values.put("stop-on-outage", isOn("highlander.stop-on-outage"));
+        }
+        if (provider.matches("redis|kubernetes") && !where.matches(".*[?&]application=.*")) {
+            values.put("application", text(application));
         }
         return values;
     }
