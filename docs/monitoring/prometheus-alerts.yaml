@@ -115,7 +115,7 @@ groups:
           severity: warning
         annotations:
           summary: "The agent on {{ $labels.instance }} can't run {{ $value }} of its jobs."
-          description: "If no other machine can, they run nowhere, and have no metrics. highlander agent --check names the missing program, user, directory or file. Add it, and reload."
+          description: "If no other machine can, they run in an earlier version, or nowhere. highlander agent --check names the missing program, user, directory or file. Add it, or correct the job file and reload."
       - alert: HighlanderAgentOutputFailing
         expr: highlander_agent_output_failing == 1
         for: 5m

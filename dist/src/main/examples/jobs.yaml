@@ -2,8 +2,9 @@
 # After a change: highlander agent --check /etc/highlander/jobs.yaml && systemctl reload highlander-agent
 #
 #jobs:
-#  mail-relay:                       # without a schedule: a daemon
+#  mail-relay:
 #    command: [/usr/local/bin/mail-relay, --batch, "10"]
+#    restart: always                 # a daemon
 #  report:
 #    shell: curl -fsS http://localhost:8080/report
 #    schedule: "30 2 * * *"

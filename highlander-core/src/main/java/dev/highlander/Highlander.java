@@ -772,11 +772,7 @@ public final class Highlander implements AutoCloseable {
         }
         if (child.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart recipe) {
             JobsStart jobs = runtime.openJobs(
-                    key,
-                    recipe,
-                    child.shutdown().nanos(),
-                    settings.storedRequestsOnly,
-                    settings.ofAgent.map(OfAgent::file));
+                    key, recipe, child.shutdown().nanos(), settings.storedRequestsOnly, settings.ofAgent);
             OpenSingleton singleton = open(key, child.start(new StartWithTerm(child.id(), jobs)), policy, closer);
             var unused = singleton.runner().ended().thenRun(() -> runtime.jobs().close(jobs));
             return singleton;
@@ -790,7 +786,8 @@ public final class Highlander implements AutoCloseable {
                 settings.placement,
                 settings.ofAgent.map(OfAgent::mobility).orElse(Mobility.NONE),
                 settings.storedRequestsOnly,
-                settings.podLabel);
+                settings.podLabel,
+                settings.ofAgent.flatMap(OfAgent::machine));
         SingletonRunner runner = runtime.enter(
                 threads -> new SingletonRunner(key, child, locks, policy, runtime, threads, settings.halt, hints));
         OpenSingleton singleton = new OpenSingleton(runner);

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
@@ -61,7 +62,7 @@ class BalanceOfAgentsTest {
                 node.locks().node().name(),
                 IntStream.range(0, jobs)
                         .mapToObj(i -> node.jobs("job-" + i, JobSpec.of("job", schedule, run -> {})))
-                        .map(spec -> node.start(OfAgent.wrap(spec, "jobs.yaml", mobility)))
+                        .map(spec -> node.start(OfAgent.wrap(spec, "jobs.yaml", mobility, Optional.empty())))
                         .toList());
     }
 

@@ -55,6 +55,9 @@ final class SharedLocks {
     /** How long each key was free before it was granted again, in the order of grants. */
     final List<Duration> waits = new ArrayList<>();
 
+    /** The takeover that the nodes are promised. */
+    Bounds bounds = Bounds.NONE;
+
     /** Whether a text is lost. */
     Predicate<String> loses = text -> false;
 
@@ -182,7 +185,7 @@ final class SharedLocks {
 
         @Override
         public Guarantee guarantee() {
-            return new Guarantee(true, true, Optional.empty(), Bounds.NONE);
+            return new Guarantee(true, true, Optional.empty(), bounds);
         }
 
         @Override

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -43,6 +44,8 @@ class AgentDrillIT {
             System.out.println(verdict.report("Agents, " + String.join(" ", LEASE) + ", seed " + seed) + bounds);
 
             assertThat(verdict.violations()).isEmpty();
+            assertThat(verdict.partings(AgentDrill.TOGETHER)).isEmpty();
+            assertThat(Set.copyOf(verdict.nodesOf(AgentDrill.TOGETHER))).hasSizeGreaterThan(1);
             assertThat(bounds.checked()).contains(Mishap.CRASH);
             assertThat(bounds.broken(Duration.ZERO)).isEmpty();
             assertThat(verdict.runsHitBy(Fault.DRAIN)).isPositive();

@@ -76,9 +76,21 @@ class DebianPackageIT {
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(log).content(UTF_8).contains("first: up"));
                 Files.writeString(etc.resolve("jobs.yaml"), job.formatted("second"), APPEND);
-                assertThat(packaged.works("kill -HUP " + agent.pid())).isTrue();
+                String reload = "MAINPID=" + agent.pid() + " "
+                        + Files.readString(root.resolve("lib/systemd/system/highlander-agent.service"))
+                                .replaceFirst("(?s).*\nExecReload=([^\n]*).*", "$1")
+                                .replace("$$", "$")
+                                .replace("%L", root + "/var/log");
+                assertThat(packaged.works(reload)).isTrue();
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(log).content(UTF_8).contains("second: up"));
+                Files.writeString(etc.resolve("jobs.yaml"), "  unfit: {shell: x, user: no-such-user}\n", APPEND);
+                assertThat(packaged.works(reload)).isFalse();
+                assertThat(packaged.works(reload))
+                        .as("the job is no longer new")
+                        .isTrue();
+                Files.writeString(etc.resolve("jobs.yaml"), "  broken:\n", APPEND);
+                assertThat(packaged.works(reload)).isFalse();
                 agent.destroy();
 
                 assertThat(agent.onExit().get(PATIENCE.toSeconds(), SECONDS).exitValue())

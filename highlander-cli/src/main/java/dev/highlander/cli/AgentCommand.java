@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  crontab -l | highlander agent --import - >jobs.yaml",
-            "  highlander agent --check jobs.yaml",
+            "  highlander agent --check - <jobs.yaml",
             "  highlander agent --locks postgres://user@db.example/app --http 9100 jobs.yaml",
         })
 final class AgentCommand extends PlaceCommand {
@@ -65,7 +65,8 @@ final class AgentCommand extends PlaceCommand {
     @Option(
             names = "--check",
             order = 1,
-            description = "Run nothing. Print the errors of the file on this machine, or the next ticks of its jobs.")
+            description = "Run nothing. Print the errors of the file on this machine, or the next ticks of its jobs."
+                    + " For -, check only the text on standard input.")
     private boolean checks;
 
     @Option(
@@ -115,12 +116,18 @@ final class AgentCommand extends PlaceCommand {
             return imported(given);
         }
         Account account = Account.own(environment);
-        JobFile jobs = JobFile.read(given, account.isRoot());
+        boolean isTextOnly = checks && given.toString().equals("-");
+        JobFile jobs = isTextOnly ? JobFile.read(Path.of("/dev/stdin"), false) : JobFile.read(given, account.isRoot());
         jobs.errors().forEach(error -> tell("ERROR", error));
         if (!jobs.errors().isEmpty()) {
             return ExitStatus.USAGE;
         }
-        return checks ? checked(given, jobs, account) : run(given, jobs, account);
+        if (!checks) {
+            return run(given, jobs, account);
+        }
+        jobs.warnings().forEach(warning -> tell("WARN", warning));
+        out.print(NextTicks.describe(jobs, Instant.now()));
+        return isTextOnly ? ExitStatus.OK : checkMachine(jobs, account);
     }
 
     private int imported(Path crontab) {
@@ -131,12 +138,11 @@ final class AgentCommand extends PlaceCommand {
         return ExitStatus.OK;
     }
 
-    private int checked(Path path, JobFile jobs, Account account) {
-        out.print(NextTicks.describe(jobs, Instant.now()));
+    private int checkMachine(JobFile jobs, Account account) {
         Host host = new Host(account, environment);
         List<String> hindrances = jobs.jobs().stream()
                 .flatMap(job -> host.hindrance(job).stream()
-                        .map(why -> path + ":" + job.line() + ": " + job.key() + " can't run on this machine. " + why))
+                        .map(why -> jobs.lineAbout(job, job.key() + " can't run on this machine. " + why)))
                 .toList();
         hindrances.forEach(each -> tell("ERROR", each));
         return hindrances.isEmpty() ? ExitStatus.OK : ExitStatus.USAGE;

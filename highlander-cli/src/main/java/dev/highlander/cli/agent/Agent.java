@@ -9,9 +9,11 @@ import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.Listing;
+import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.StuckChildException;
@@ -21,18 +23,19 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the running jobs equal to the job file. A job that has not changed is never touched. A changed job is stopped, and its new
- * version claims the key when the old one has ended.
+ * version claims the key when the old one has ended. If the new version can't run on this machine, the old one goes on.
  */
 public final class Agent {
     private static final long LAST_WORDS_SECONDS = 5;
@@ -43,7 +46,11 @@ public final class Agent {
     private final Publisher publisher;
     private final ExecutorService stoppers = Executors.newCachedThreadPool(Daemons.factory("highlander-stop"));
 
+    /** The latest file that was not refused. Only the thread of reloads uses it. */
+    private JobFile accepted;
+
     // Guarded by this.
+    private final SharedKeys sharedKeys;
     private final Map<Key, Slot> slots = new LinkedHashMap<>();
     private final Map<Key, String> unfit = new LinkedHashMap<>();
     private Map<Key, JobDefinition> applied = Map.of();
@@ -67,7 +74,12 @@ public final class Agent {
             OutputLog log,
             OutputKeeper keeper,
             AtomicLong failedPings,
-            Map<String, String> environment) {}
+            Map<String, String> environment) {
+        /** With lock files, all agents are on one machine, so nothing is spread. */
+        Mobility limited(Mobility wanted) {
+            return locks instanceof LocalLocks ? Mobility.NONE : wanted;
+        }
+    }
 
     /** The job that has or wants a key, and its successor. */
     private static final class Slot {
@@ -83,18 +95,18 @@ public final class Agent {
             this.singleton = singleton;
         }
 
-        /** The hash of the version that runs, or is about to; empty if the job is being removed. */
-        String hash() {
-            return next != null
-                    ? next.job().hash()
-                    : isRetired ? "" : job.definition().hash();
+        /** The version that runs, or is about to; empty if the job is being removed. */
+        Optional<JobDefinition> version() {
+            return isRetired ? Optional.ofNullable(next).map(Host.Setup::job) : Optional.of(job.definition());
         }
     }
 
     /** The state of one job on this machine. */
     record Shown(JobDefinition job, Singleton singleton) {}
 
-    Agent(Parts parts, Highlander highlander, Account account) {
+    Agent(Parts parts, Highlander highlander, Account account, JobFile first) {
+        this.accepted = first;
+        this.sharedKeys = new SharedKeys(parts, highlander);
         this.parts = parts;
         this.highlander = highlander;
         this.account = account;
@@ -108,58 +120,86 @@ public final class Agent {
                 .forEach(each -> each.singleton().stepDown(Duration.ZERO));
     }
 
-    /** Applies a reading of the file, or refuses it whole. Calls must not overlap. */
-    void apply(JobFile file) {
-        if (!file.errors().isEmpty()) {
-            file.errors().forEach(parts.narrator::say);
+    /**
+     * Applies a reading of the file, or refuses it whole. Returns false if the file, or a new or changed job, was refused. Call this
+     * on the thread of reloads.
+     */
+    boolean apply(JobFile file) {
+        List<String> errors = file.errorsAfter(accepted);
+        synchronized (this) {
+            fileErrors = errors;
+        }
+        if (!errors.isEmpty()) {
+            errors.forEach(parts.narrator::say);
             parts.narrator.say("the job file is refused, and the jobs go on as they were. Correct it, and reload.");
-            synchronized (this) {
-                fileErrors = file.errors();
-            }
             publisher.listingChanged();
-            return;
+            return false;
         }
-        parts.keeper.jobs(file.jobs());
-        Host host = new Host(account, parts.environment); // asks the name service, so it is used outside of the lock
-        Map<Key, Host.Setup> wanted = new LinkedHashMap<>();
-        Map<Key, String> hindered = new LinkedHashMap<>();
-        Map<Key, String> present = hashes();
-        for (JobDefinition job : file.jobs()) {
-            Key key = job.key().normal();
-            if (!job.hash().equals(present.remove(key))) {
-                try {
-                    wanted.put(key, host.setUp(job));
-                } catch (Host.UnfitException e) {
-                    parts.narrator.about(job.key().toString()).say("can't run on this machine. " + e.getMessage());
-                    hindered.put(key, e.why);
-                }
+        file.warnings().forEach(parts.narrator::say);
+        Changes changes = changesFor(file);
+        changes.unfit()
+                .keySet()
+                .forEach(key -> parts.narrator.about(key.toString()).say(changes.complaint(key)));
+        boolean isWhole = !changes.refusesAnEditOf(accepted);
+        accepted = file;
+        carryOut(changes);
+        parts.narrator.mention(changes.summary());
+        return isWhole;
+    }
+
+    /** Starts the jobs that could not run before, and now can. It does not read the file. Call this on the thread of reloads. */
+    void lookAgain() {
+        Map<Key, String> before = unfit();
+        if (!before.isEmpty()) {
+            Changes changes = changesFor(accepted);
+            changes.wanted()
+                    .keySet()
+                    .forEach(key -> parts.narrator.about(key.toString()).mention("can run on this machine now"));
+            if (!changes.reasons().equals(before)) {
+                carryOut(changes);
             }
         }
-        present.values().removeIf(String::isEmpty);
-        change(file, wanted, hindered, present.keySet());
+    }
+
+    /** Asks the name service, so don't call it under the lock. */
+    private Changes changesFor(JobFile file) {
+        return Changes.of(versions(), file, new Host(account, parts.environment));
+    }
+
+    private synchronized Map<Key, JobDefinition> versions() {
+        Map<Key, JobDefinition> versions = new HashMap<>();
+        slots.forEach((key, slot) -> slot.version().ifPresent(job -> versions.put(key, job)));
+        return versions;
+    }
+
+    private void carryOut(Changes changes) {
+        parts.keeper.jobs(List.copyOf(changes.jobs().values()));
+        synchronized (this) {
+            applied = changes.jobs();
+            unfit.clear();
+            unfit.putAll(changes.reasons());
+            changes.removed().forEach(key -> replace(key, null));
+            changes.wanted().forEach(this::replace);
+            followSharedKeys();
+            isFirstFile = false;
+        }
         publisher.listingChanged();
         publisher.jobsChanged();
-        parts.narrator.mention("the job file has " + file.jobs().size()
-                + (file.jobs().size() == 1 ? " job: " : " jobs: ") + wanted.size() + " new or changed, "
-                + present.size() + " removed, " + hindered.size() + " that can't run here");
     }
 
-    private synchronized Map<Key, String> hashes() {
-        Map<Key, String> hashes = new HashMap<>();
-        slots.forEach((key, slot) -> hashes.put(key, slot.hash()));
-        return hashes;
-    }
-
-    private synchronized void change(
-            JobFile file, Map<Key, Host.Setup> wanted, Map<Key, String> hindered, Set<Key> removed) {
-        applied = file.jobs().stream().collect(Collectors.toMap(job -> job.key().normal(), job -> job));
-        fileErrors = List.of();
-        unfit.clear();
-        unfit.putAll(hindered);
-        removed.forEach(key -> replace(key, null));
-        hindered.keySet().forEach(key -> replace(key, null));
-        wanted.forEach(this::replace);
-        isFirstFile = false;
+    private void followSharedKeys() {
+        if (ending) {
+            return;
+        }
+        Map<Key, JobDefinition> versions = versions();
+        sharedKeys.follow(
+                Stream.concat(slots.values().stream().map(slot -> slot.job.definition()), versions.values().stream())
+                        .toList(),
+                applied.entrySet().stream()
+                        .filter(job -> !versions.containsKey(job.getKey()))
+                        .flatMap(job -> job.getValue().sameMachine().stream())
+                        .collect(Collectors.toSet()),
+                isFirstFile ? Mobility.OPENS : Mobility.STAYS);
     }
 
     private void replace(Key key, Host.@Nullable Setup next) {
@@ -180,7 +220,9 @@ public final class Agent {
 
     private void start(Key key, Host.Setup setup) {
         AgentJob job = new AgentJob(setup, parts, publisher::listingChanged);
-        Slot slot = new Slot(job, job.start(highlander, isFirstFile));
+        Slot slot = new Slot(
+                job,
+                job.start(highlander, isFirstFile, setup.job().sameMachine().map(sharedKeys::named)));
         slots.put(key, slot);
         slot.singleton.closed().whenCompleteAsync((exit, thrown) -> ended(key, slot), stoppers);
     }
@@ -191,6 +233,9 @@ public final class Agent {
             slot.hasEnded = true;
             if (slot.isRetired) { // a daemon that has ended by itself stays listed, so that a reload does not repeat it
                 replace(key, slot.next);
+                if (slot.job.definition().sameMachine().isPresent()) {
+                    followSharedKeys();
+                }
                 publisher.jobsChanged();
             }
         }

@@ -14,13 +14,14 @@ import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.singleton.OfAgent;
+import dev.highlander.internal.singleton.SameMachine;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
-import dev.highlander.lock.LocalLocks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     private volatile @Nullable ScheduledCommand scheduled;
     private volatile @Nullable Singleton singleton;
     private volatile Listing.Job listed;
+    private volatile Instant began = Instant.EPOCH;
 
     /** {@code whenListedAnew} runs after each change of {@link #listed()}. */
     AgentJob(Host.Setup setup, Agent.Parts parts, Runnable whenListedAnew) {
@@ -85,7 +87,8 @@ final class AgentJob implements ScheduledCommand.Listener {
                 job.hash().substring(0, 8),
                 job.timing().map(timing -> timing.schedule().toString()),
                 kind,
-                why);
+                why,
+                job.sameMachine());
     }
 
     /** A daemon is listed as failing from its end until it runs here again. */
@@ -114,7 +117,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     }
 
     /** Claims the key. If the agent {@code hasJustStarted}, a daemon first waits for other agents that start at the same time. */
-    Singleton start(Highlander shared, boolean hasJustStarted) {
+    Singleton start(Highlander shared, boolean hasJustStarted, Optional<SameMachine> machine) {
         Highlander highlander = job.child()
                 .podLabel(parts.environment())
                 .apply(shared)
@@ -128,9 +131,10 @@ final class AgentJob implements ScheduledCommand.Listener {
         ChildSpec spec =
                 job.timing().isPresent() ? scheduled(highlander, job.timing().get()) : daemon(highlander);
         Mobility mobility = job.timing().isPresent() ? Mobility.BUSY : hasJustStarted ? Mobility.OPENS : Mobility.STAYS;
-        boolean isOneMachine = parts.locks() instanceof LocalLocks;
-        Singleton started =
-                highlander.start(job.key(), OfAgent.wrap(spec, parts.file(), isOneMachine ? Mobility.NONE : mobility));
+        Singleton started = highlander.start(
+                job.key(),
+                OfAgent.wrap(
+                        spec, parts.file(), parts.limited(machine.isPresent() ? Mobility.STAYS : mobility), machine));
         singleton = started;
         return started;
     }
@@ -159,6 +163,7 @@ final class AgentJob implements ScheduledCommand.Listener {
 
     @Override
     public void begins() {
+        began = Instant.now();
         pings.ifPresent(Pings::started);
     }
 
@@ -166,10 +171,13 @@ final class AgentJob implements ScheduledCommand.Listener {
     @Override
     public void ended(Run run, boolean succeeded) {
         var unused = surroundings.flush();
-        pings.ifPresent(monitor -> monitor.ended(succeeded));
+        Timing timing = job.timing().orElseThrow();
+        boolean hasTries = !succeeded && !run.isByHand() && run.attempt() <= timing.retries();
+        if (!hasTries || timing.isRetryDisplaced(run.tick(), run.attempt(), began, Instant.now())) {
+            pings.ifPresent(monitor -> monitor.ended(succeeded));
+        }
         Singleton own = singleton;
-        int retries = job.timing().map(Timing::retries).orElse(0);
-        if (own != null && !succeeded && !run.isByHand() && run.attempt() <= retries) {
+        if (own != null && hasTries && job.sameMachine().isEmpty()) {
             own.stepDown(ASIDE);
         }
     }

@@ -22,25 +22,31 @@ import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.page.internal.Page;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /** The life of {@code highlander agent}: its connection, its port, its signals and its end. */
 public final class AgentProcess {
+    private static final long LOOK_AGAIN_SECONDS = 10;
+
     private final Path file;
     private final Account account;
     private final Agent.Parts parts;
     private final OutputFolder outputs;
-    private final ExecutorService reloads = Executors.newSingleThreadExecutor(Daemons.factory("highlander-reload"));
+    private final ScheduledExecutorService reloads =
+            Executors.newSingleThreadScheduledExecutor(Daemons.factory("highlander-reload"));
     /** Completes with the exit status. */
     private final CompletableFuture<Integer> ends = new CompletableFuture<>();
 
@@ -85,7 +91,8 @@ public final class AgentProcess {
         Locks locks = parts.locks();
         Highlander highlander = Run.highlander(locks, how.storedRequestsOnly());
         MetricsPage metrics = port.isEmpty() ? null : new MetricsPage(locks);
-        Agent agent = new Agent(parts, metrics == null ? highlander : highlander.listener(metrics.listener()), account);
+        Agent agent = new Agent(
+                parts, metrics == null ? highlander : highlander.listener(metrics.listener()), account, first);
         AgentPage page = new AgentPage(agent, parts);
         if (metrics != null) {
             page.addTo(metrics);
@@ -95,8 +102,11 @@ public final class AgentProcess {
             var unused = locks.messages()
                     .map(nodes -> nodes.listen(text -> Hurry.nodeIn(text).ifPresent(agent::hurry)));
         }
-        reload(agent, () -> first);
-        if (!Signals.handle("HUP", signal -> reload(agent, () -> JobFile.read(file, account.isRoot())))) {
+        answer("started");
+        reloads.execute(() -> succeeds(() -> agent.apply(first)));
+        var unusedLooks = reloads.scheduleWithFixedDelay(
+                () -> succeeds(agent::lookAgain), LOOK_AGAIN_SECONDS, LOOK_AGAIN_SECONDS, TimeUnit.SECONDS);
+        if (!Signals.handle("HUP", signal -> reloads.execute(() -> reload(agent)))) {
             parts.narrator()
                     .say(
                             "HUP is ignored, so the job file can't be reloaded. Start the agent with setsid instead of nohup.");
@@ -121,13 +131,31 @@ public final class AgentProcess {
         port.server.show(state, metrics);
     }
 
-    private void reload(Agent agent, Supplier<JobFile> reading) {
-        var unused = CompletableFuture.runAsync(() -> agent.apply(reading.get()), reloads)
-                .exceptionally(bug -> {
-                    System.getLogger("dev.highlander.cli")
-                            .log(Level.ERROR, "The job file was applied in part, because of a bug.", bug);
-                    return null;
-                });
+    private void reload(Agent agent) {
+        if (!succeeds(() -> answer(agent.apply(JobFile.read(file, account.isRoot())) ? "applied" : "refused"))) {
+            answer("refused");
+        }
+    }
+
+    private static boolean succeeds(Runnable change) {
+        try {
+            change.run();
+            return true;
+        } catch (RuntimeException | Error bug) {
+            System.getLogger("dev.highlander.cli")
+                    .log(Level.ERROR, "The job file was applied in part, because of a bug.", bug);
+            return false;
+        }
+    }
+
+    /** A signal has no answer, so the {@code ExecReload} of the units waits for this line to change, and reads its second word. */
+    private void answer(String word) {
+        String line = ProcessHandle.current().pid() + " " + word + " " + Instant.now() + "\n";
+        try {
+            outputs.write(outputs.directory().resolve("last-reload"), line.getBytes(StandardCharsets.US_ASCII));
+        } catch (LocksUnavailableException e) {
+            parts.narrator().say("systemctl reload can't learn whether a reload was refused. " + e.getMessage());
+        }
     }
 
     private void follow(AgentPage page, FirstConnection first) {

@@ -63,6 +63,11 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
     /** Replaces the file at once, without a lock against other agents of this machine. */
     @Override
     public boolean replace(Key key, String expected, String version, byte[] content) {
+        write(file(key), content);
+        return true;
+    }
+
+    void write(Path file, byte[] content) {
         try {
             Path draft =
                     Files.createDirectories(directory.toAbsolutePath()).resolve("." + UUID.randomUUID() + ".draft");
@@ -73,8 +78,7 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))) {
                     out.write(content);
                 }
-                Files.move(draft, file(key), StandardCopyOption.ATOMIC_MOVE);
-                return true;
+                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(draft);
             }

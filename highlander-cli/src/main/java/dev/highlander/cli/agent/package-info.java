@@ -10,7 +10,8 @@
  *   <li>The command starts under a guard, and {@code JobSurroundings} makes it run as its user.
  *   <li>{@code JobOutput} passes the output to {@code OutputLog}, and to {@code OutputKeeper}, which keeps its last
  *       part.
- *   <li>If a reload changes the entry, the old version stops before the new one claims the key.
+ *   <li>If a reload changes the entry, the old version stops before the new one claims the key. {@code Changes} compares
+ *       the versions, and {@code SharedKeys} claims the key of each {@code same-machine}.
  * </ol>
  *
  * <p>Commands are started and stopped on the threads of their singletons. Reloads run one at a time on a separate

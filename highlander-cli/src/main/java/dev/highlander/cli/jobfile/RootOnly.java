@@ -2,6 +2,7 @@ package dev.highlander.cli.jobfile;
 
 import dev.highlander.cli.input.PrintableText;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -64,11 +65,28 @@ public final class RootOnly {
         // In a sticky directory, only the owner can replace an entry. The next step checks that owner.
         boolean isSafe = (mode & OTHERS_WRITE) == 0
                 || Files.isSymbolicLink(path)
-                || ((mode & STICKY) != 0 && Files.isDirectory(path));
+                || (Files.isDirectory(path) && ((mode & STICKY) != 0 || isReadOnlyMount(path)));
         return isSafe
                 ? Optional.empty()
                 : Optional.of(shown + " is writable by its group or by everybody. Use chmod go-w, or move the file to a"
                         + " directory such as /etc/highlander.");
+    }
+
+    /**
+     * Kubernetes mounts a ConfigMap or a Secret like this, with mode 777. The modes below the mount point still count, because a
+     * read-only view, as under systemd's {@code ProtectSystem}, does not stop those who use another view.
+     */
+    private static boolean isReadOnlyMount(Path directory) throws IOException {
+        Path mounts = Path.of("/proc/self/mountinfo");
+        return Files.exists(mounts)
+                && new String(Files.readAllBytes(mounts), StandardCharsets.UTF_8)
+                        .lines()
+                        .map(line -> line.split(" ", -1))
+                        .filter(words -> words.length > 5
+                                && words[4].replace("\\040", " ").equals(directory.toString()))
+                        .reduce((covered, top) -> top)
+                        .filter(words -> words[5].matches("ro(,.*)?"))
+                        .isPresent();
     }
 
     private static int number(Path path, String attribute) throws IOException {

@@ -134,7 +134,11 @@ final class Overview {
                     .map(finding -> Character.toUpperCase(finding.charAt(0)) + finding.substring(1) + ".")
                     .toList();
             declared.put(
-                    key, new Source.Declared(Picture.State.valueOf(job.state().toUpperCase(Locale.ROOT)), findings));
+                    key,
+                    new Source.Declared(
+                            Picture.State.valueOf(
+                                    job.state(status.standstills()).toUpperCase(Locale.ROOT)),
+                            findings));
             if (!recorded.contains(key.normal())) {
                 job.versions().get(0).schedule().ifPresent(schedule -> jobs.add(withoutRecord(key, schedule)));
             }

@@ -38,22 +38,36 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
      * A job that at least one agent has.
      *
      * @param missingOn the agents whose files lack it
+     * @param sameMachine the key that it shares with other jobs
      */
-    public record Job(String key, List<Version> versions, List<String> missingOn, List<Trouble> troubles) {
+    public record Job(
+            String key,
+            List<Version> versions,
+            List<String> missingOn,
+            List<Trouble> troubles,
+            Optional<String> sameMachine) {
 
         /** Whether an agent has a schedule for this job, and could run it. */
         public boolean isScheduled() {
-            return versions.stream().flatMap(version -> version.nodes.stream()).anyMatch(this::isScheduledOn);
+            return versions.stream()
+                    .flatMap(version -> version.nodes.stream())
+                    .filter(node -> troubles.stream().noneMatch(trouble -> trouble.node.equals(node)))
+                    .anyMatch(this::isScheduledOn);
         }
 
         private boolean isScheduledOn(String node) {
-            return troubles.stream().noneMatch(trouble -> trouble.node.equals(node))
-                    && versions.stream()
-                            .anyMatch(version -> version.schedule.isPresent() && version.nodes.contains(node));
+            return versions.stream().anyMatch(version -> version.schedule.isPresent() && version.nodes.contains(node));
         }
 
         /** The state of this job while no node holds its key. */
-        public String state() {
+        public String state(List<Standstill> standstills) {
+            List<Key> needed = Stream.concat(Stream.of(key), sameMachine.stream())
+                    .map(JobFiles::normal)
+                    .toList();
+            if (standstills.stream()
+                    .anyMatch(each -> each.kind() == Standstill.Kind.KEY && needed.contains(normal(each.name())))) {
+                return "paused";
+            }
             Set<Kind> kinds = troubles.stream().map(Trouble::kind).collect(Collectors.toSet());
             if (kinds.contains(Kind.FAILING)) {
                 return "failing";
@@ -117,7 +131,11 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
                         .map(Agent::node)
                         .filter(node -> !byNode.containsKey(node))
                         .toList(),
-                troubles);
+                troubles,
+                byNode.values().stream()
+                        .flatMap(job -> job.sameMachine().stream())
+                        .map(Key::toString)
+                        .findFirst());
     }
 
     /**
@@ -132,10 +150,6 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
         jobs.forEach(job -> byKey.put(normal(job.key), job));
         Map<Key, Boolean> runs = new HashMap<>();
         records.forEach(job -> runs.merge(job.key().normal(), job.running().isPresent(), Boolean::logicalOr));
-        Set<Key> paused = standstills.stream()
-                .filter(each -> each.kind() == Standstill.Kind.KEY)
-                .map(each -> normal(each.name()))
-                .collect(Collectors.toSet());
         Set<Key> present = listed.stream().map(row -> normal(row.key())).collect(Collectors.toSet());
         Stream<Row> absent =
                 jobs.stream().filter(job -> !present.contains(normal(job.key))).map(job -> Row.wanted(job.key));
@@ -149,7 +163,7 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
             Boolean isRunning = runs.get(key);
             boolean hasStarted = row.state().equals(hidesRunning ? "held" : "running");
             if (job != null && row.state().equals("wanted")) {
-                rows.add(row.as(paused.contains(key) ? "paused" : job.state()));
+                rows.add(row.as(job.state(standstills)));
             } else if (job != null
                     && hasStarted
                     && isRunning != null

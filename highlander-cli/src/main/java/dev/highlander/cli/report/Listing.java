@@ -57,8 +57,10 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
      *
      * @param schedule empty for a daemon
      * @param why a clause that explains the kind; empty if the job is ready
+     * @param sameMachine the key that the job shares with others. Agents of 0.3.0 ignore it
      */
-    public record Job(Key key, String hash, Optional<String> schedule, Kind kind, String why) {}
+    public record Job(
+            Key key, String hash, Optional<String> schedule, Kind kind, String why, Optional<Key> sameMachine) {}
 
     /** {@code call} identifies one question. */
     public static String question(String call) {
@@ -79,7 +81,10 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
         StringBuilder text = new StringBuilder(MessageCodec.message("agent", node, refused ? "refused" : "applied"));
         jobs.forEach(job -> text.append(';')
                 .append(MessageCodec.message(
-                        "has", job.key.toString(), job.hash, job.schedule.orElse(""), job.kind.name(), job.why)));
+                        "has", job.key.toString(), job.hash, job.schedule.orElse(""), job.kind.name(), job.why))
+                .append(job.sameMachine
+                        .map(name -> MessageCodec.message("", name.toString()))
+                        .orElse("")));
         String packed = pack(text.toString());
         String id = UUID.randomUUID().toString();
         int parts = (packed.length() + PART_LENGTH - 1) / PART_LENGTH;
@@ -129,7 +134,8 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
                         PrintableText.of(words[2]),
                         Optional.of(PrintableText.of(words[3])).filter(schedule -> !schedule.isEmpty()),
                         Kind.valueOf(words[4]),
-                        PrintableText.of(words[5]))
+                        PrintableText.of(words[5]),
+                        words.length > 6 ? Optional.of(Key.parse(words[6])) : Optional.empty())
                 : null;
         Function<String[], @Nullable Listing> head = words -> words[0].equals("agent")
                 ? new Listing(PrintableText.of(words[1]), words[2].equals("refused"), MessageCodec.read(text, job))

@@ -237,6 +237,10 @@ public final class ChildOptions implements Settings.Aware {
         return restart != Restart.NEVER;
     }
 
+    public boolean restartsAlways() {
+        return restart == Restart.ALWAYS;
+    }
+
     boolean awaitsReady() {
         return readyWhen != null;
     }

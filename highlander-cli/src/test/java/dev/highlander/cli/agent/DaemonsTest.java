@@ -1,10 +1,13 @@
 package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.cli.Wrapper;
 import dev.highlander.cli.guard.Tree;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +67,18 @@ class DaemonsTest extends Agents {
         assertThat(agent.awaitErr("absent: ")).contains("no-such-program");
         assertThat(get(agent, "/metrics"))
                 .contains("highlander_agent_file_errors 0.0", "highlander_agent_unfit_jobs 1.0");
+
+        write("stays: {command: [DIR/later], restart: always}\n");
+        agent.signal("HUP");
+        agent.awaitErr("1 job: 0 new or changed");
+        assertThat(Tree.lives(staying)).isTrue();
+        eventually(() -> assertThat(askHere("status")).contains("old version kept"));
+
+        Path draft = Files.writeString(directory.resolve("draft"), "#!/bin/sh\necho installed; exec sleep 600\n");
+        Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rwx------"));
+        Files.move(draft, directory.resolve("later"));
+        agent.awaitOut("stays: installed");
+        assertThat(Tree.lives(staying)).isFalse();
     }
 
     @Test
@@ -92,8 +107,8 @@ class DaemonsTest extends Agents {
     void the_check_names_what_this_machine_lacks() throws Exception {
         write("""
                 good: {shell: 'true', schedule: '@daily'}
-                homeless: {shell: 'true', working-directory: DIR/none}
-                stranger: {shell: 'true', user: no-such-user}
+                homeless: {shell: 'true', working-directory: DIR/none, restart: always}
+                stranger: {shell: 'true', user: no-such-user, restart: always}
                 """);
 
         Wrapper check =
@@ -104,5 +119,27 @@ class DaemonsTest extends Agents {
         assertThat(check.err()).hasSize(2);
         assertThat(check.err().get(0)).contains("jobs.yaml:4: homeless", directory + "/none");
         assertThat(check.err().get(1)).contains("jobs.yaml:5: stranger", "no-such-user");
+
+        Files.setPosixFilePermissions(Path.of(jobFile()), PosixFilePermissions.fromString("rw-rw-rw-"));
+        Wrapper text = startBy(List.of("sh", "-c", "exec \"$@\" <\"$0\"", jobFile()), "agent", "--check", "-");
+        assertThat(text.await()).as("%s", text).isZero();
+    }
+
+    @Test
+    @Tag("thorough")
+    void root_accepts_the_file_of_a_config_map() throws Exception {
+        assumeTrue(new ProcessBuilder("sh", "-c", "unshare -m true").start().waitFor() == 0, "This user can't mount.");
+        write("report: {shell: 'true', every: 1h}");
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        String mount = "mount --bind \"$0\" \"$0\" && mount -o remount,bind,%s \"$0\" && exec \"$@\"";
+
+        for (String mode : List.of("ro", "rw")) {
+            Wrapper check = startBy(
+                    List.of("unshare", "-m", "sh", "-c", mount.formatted(mode), directory.toString()),
+                    "agent",
+                    "--check",
+                    jobFile());
+            assertThat(check.await()).as("%s", check).isEqualTo(mode.equals("ro") ? 0 : 64);
+        }
     }
 }

@@ -148,4 +148,36 @@ class ScheduledCommandsTest extends Agents {
         assertThat(cron.out()).isEmpty();
         assertThat(cron.err().toString()).contains("does not run");
     }
+
+    @Test
+    @Tag("thorough")
+    void a_retry_raises_no_alarm_and_like_a_reload_leaves_the_other_jobs_of_its_machine_alone() throws Exception {
+        HttpServer monitor = monitor();
+        try {
+            String dump = "dump: {shell: 'echo $$; exec sleep 600', every: 36h, same-machine: db}\n";
+            write(dump + "upload: {shell: 'exit 1', every: 36h, same-machine: db, retries: 1, retry-pause: 100ms,"
+                    + " catch-up: 1h, ping: 'http://127.0.0.1:"
+                    + monitor.getAddress().getPort() + "/id'}");
+            Wrapper agent = agent("a");
+            ProcessHandle dumping = processOf(agent.awaitOut("dump: "));
+            eventually(() -> assertThat(pings).contains("/id/fail"));
+            assertThat(pings).containsExactly("/id/start", "/id/start", "/id/fail");
+
+            write(dump + "upload: {shell: 'echo new', every: 36h, same-machine: db}");
+            agent.signal("HUP");
+            agent.awaitErr("1 new or changed");
+            eventually(() -> {
+                askHere("start", "upload");
+                assertThat(agent.out()).contains("upload: new");
+            });
+            assertThat(Tree.lives(dumping)).isTrue();
+
+            write("dump: {shell: 'true', every: 36h, same-machine: db, enabled: false}");
+            agent.signal("HUP");
+            dumping.destroy();
+            agent.awaitErr("db: stopping");
+        } finally {
+            monitor.stop(0);
+        }
+    }
 }

@@ -62,7 +62,7 @@ class StatusOfAgentsTest extends Agents {
         Wrapper a = agent("a", "--http", "0");
         awaitStatus(status -> assertThat(status).contains("goes idle", "turns idle", "later idle", "stays idle"));
 
-        write(STAYS + later + "turns: {shell: 'exec sleep 600'}");
+        write(STAYS + later + "turns: {shell: 'exec sleep 600', restart: always}");
         a.signal("HUP");
         awaitStatus(status ->
                 assertThat(status).contains("later idle", "turns held").doesNotContain("goes", "turns -"));

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -73,7 +74,7 @@ class JobFileTest {
         assertThat(relay.child().meaning()).contains("ALWAYS");
         assertThat(relay.keepsOutput()).isTrue();
         JobDefinition backup = jobs.get(1);
-        assertThat(backup.line()).isEqualTo(13);
+        assertThat(backup.line()).isEqualTo(14);
         assertThat(backup.words()).containsExactly("/bin/sh", "-c", "pg_dump app | gzip > app.gz");
         assertThat(backup.workingDirectory()).contains(Path.of("/srv/backup"));
         assertThat(backup.child().meaning()).contains("NEVER");
@@ -183,7 +184,7 @@ class JobFileTest {
                 "on-change: y",
                 "pod-label: a=b",
                 "address: 'http://a'",
-                "");
+                "enabled: true");
         List<String> ofSchedules = List.of(
                 "zone: Asia/Tokyo",
                 "time-limit: 1h",
@@ -191,13 +192,20 @@ class JobFileTest {
                 "retries: 1",
                 "retries: 1, retry-pause: 1s",
                 "overlap: wait",
+                "same-machine: m",
                 "started-by-anybody: true",
                 "ping: 'http://a'",
                 "");
         List<String> bodies = Stream.of(
-                        ofAll.stream().map(keys -> "shell: x, " + keys),
+                        ofAll.stream()
+                                .map(keys ->
+                                        "shell: x, " + (keys.startsWith("restart") ? "" : "restart: always, ") + keys),
                         ofSchedules.stream().map(keys -> "shell: x, schedule: '@daily', " + keys),
-                        Stream.of("command: [a, b]", "command: [ab]", "shell: x, schedule: '@hourly'"))
+                        Stream.of(
+                                "command: [a, b], every: 1h",
+                                "command: [ab], every: 1h",
+                                "command: [ab], every: 2h",
+                                "shell: x, schedule: '@hourly'"))
                 .flatMap(some -> some)
                 .toList();
 
@@ -260,7 +268,7 @@ class JobFileTest {
                 arguments(job("shell: x\nShell: y"), 4, "already set in line 3"),
                 arguments(job("shell: x\nschedule:"), 4, "has no value"),
                 arguments(job("shell: x\nschedule: 0 25 * * *"), 4, "Use 0 to 23"),
-                arguments(job("shell: x\nschedule: '@reboot'"), 4, "Remove the schedule"),
+                arguments(job("shell: x\nschedule: '@reboot'"), 4, "restart: always"),
                 arguments(job("shell: x\ndirectory: /a"), 4, "Did you mean working-directory?"),
                 arguments(job("shell: x\nworking-directory: ~/a"), 4, "not an absolute path"),
                 arguments(job("shell: x\nuser: --help"), 4, "not the name of a user"),
@@ -376,5 +384,69 @@ class JobFileTest {
 
     private static String lines(int count, IntFunction<String> line) {
         return IntStream.range(0, count).mapToObj(line).collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    private JobFile fileWith(String keys) throws IOException {
+        return read(job("shell: x\n" + keys).getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void a_job_that_loses_its_schedule_does_not_become_a_daemon() throws IOException {
+        JobFile slip = fileWith("# every: 1h");
+
+        assertThat(slip.warnings()).hasSize(1);
+        assertThat(slip.errorsAfter(slip)).isEmpty();
+        assertThat(slip.errorsAfter(fileWith("every: 1h"))).hasSize(1);
+        assertThat(slip.errorsAfter(fileWith("every: 1h\nenabled: false"))).hasSize(1);
+        assertThat(errors("defaults: {same-machine: m, restart: always}\n" + job("shell: x")))
+                .hasSize(1);
+
+        JobFile daemon = fileWith("restart: always");
+        assertThat(daemon.warnings()).isEmpty();
+        assertThat(daemon.errorsAfter(fileWith("every: 1h"))).isEmpty();
+        assertThat(daemon.jobs().get(0).hash()).isEqualTo(slip.jobs().get(0).hash());
+    }
+
+    @Test
+    void the_check_says_what_is_off_and_what_runs_more_than_once() throws IOException {
+        JobFile off = fileWith("every: 36h\nenabled: false");
+
+        assertThat(off.jobs()).isEmpty();
+        assertThat(NextTicks.describe(off, Instant.EPOCH)).contains("switched off");
+        assertThat(NextTicks.describe(fileWith("restart: never"), Instant.EPOCH))
+                .contains("each machine");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "every: 0s",
+                "every: 1h, schedule: '@daily'",
+                "every: 1h, zone: UTC",
+                "every: 1h, same-machine: true",
+                "every: 1h, same-machine: '#7'",
+                "every: 1h, same-machine: A",
+                "every: 1h, preferred-nodes: web",
+                "restart: always, same-machine: m"
+            })
+    void a_rate_or_a_shared_machine_that_makes_no_sense_is_refused(String keys) throws IOException {
+        assertThat(errors("defaults: {same-machine: m}\njobs:\n  b: {shell: x, every: 1h}\n  a: {shell: x, " + keys
+                        + "}"))
+                .singleElement()
+                .asString()
+                .startsWith("jobs.yaml:4: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"skip,1,5,false", "skip,1,55,true", "skip,1,65,false", "wait,1,65,true", "skip,2,65,true"})
+    void the_next_tick_ends_the_retries(String overlap, int attempt, int seconds, boolean isDisplaced)
+            throws IOException {
+        JobDefinition job =
+                fileWith("every: 1m\nretries: 5\noverlap: " + overlap).jobs().get(0);
+
+        assertThat(job.timing()
+                        .orElseThrow()
+                        .isRetryDisplaced(Instant.EPOCH, attempt, Instant.EPOCH, Instant.ofEpochSecond(seconds)))
+                .isEqualTo(isDisplaced);
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class JobFilesTest {
     private static Listing.Job daemon(String key, String hash, Kind kind, String why) {
-        return new Listing.Job(Key.of(key), hash, Optional.empty(), kind, why);
+        return new Listing.Job(Key.of(key), hash, Optional.empty(), kind, why, Optional.empty());
     }
 
     private static Listing.Job daemon(String key, String hash) {
@@ -34,7 +34,8 @@ class JobFilesTest {
                                 SharedRecord.nameOf("job " + i).substring(0, 8),
                                 Optional.of(i % 60 + " 2 * * * Europe/Berlin"),
                                 Kind.READY,
-                                ""))
+                                "",
+                                Optional.of(Key.of("nightly")).filter(name -> i % 2 == 0)))
                         .toList());
     }
 
@@ -109,5 +110,15 @@ class JobFilesTest {
         assertThat(JobFiles.of(listings, Set.of(Key.of("failing")), Optional.empty())
                         .remarks())
                 .noneMatch(line -> line.startsWith("failing"));
+    }
+
+    @Test
+    void a_job_is_paused_with_its_shared_key() {
+        Standstill pause = new Standstill(Standstill.Kind.KEY, "nightly", "anna", Instant.EPOCH, true);
+
+        assertThat(JobFiles.of(List.of(many("a", 2)), Set.of(), Optional.empty())
+                        .rows(List.of(), List.of(pause), List.of(), false))
+                .extracting(Row::state)
+                .containsExactly("paused", "wanted");
     }
 }

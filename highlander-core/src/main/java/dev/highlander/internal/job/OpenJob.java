@@ -62,10 +62,12 @@ public final class OpenJob {
     /**
      * The settings of the job's singleton.
      *
+     * @param takeovers how many keys a successor takes over, one after the other, before it runs the job
      * @param file names the job file, if an agent runs the job
      */
     public record Settings(
             long graceNanos,
+            int takeovers,
             boolean obeysOnlyStored,
             Optional<String> file,
             Supplier<Optional<Standstill>> standstill) {}
@@ -159,7 +161,7 @@ public final class OpenJob {
                 .max()
                 .orElse(0);
         long graceNanos = settings.graceNanos == Shutdown.forEver().nanos() ? 0 : settings.graceNanos;
-        return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + takeover);
+        return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + settings.takeovers * takeover);
     }
 
     JobTerm during(Term term) {

@@ -4,7 +4,7 @@ package dev.highlander.internal.placement;
 public enum Mobility {
     /** It is not the job of an agent. */
     NONE,
-    /** It is a daemon, or a person has moved it here. */
+    /** It is a daemon, it belongs to a {@code same-machine}, or a person has moved it here. */
     STAYS,
     /** It is a daemon of an agent that has just started, and does not claim its key yet. */
     OPENS,

@@ -11,13 +11,20 @@ import java.util.TreeSet;
  * @param isCandidate whether this node may run it
  * @param preferred the names of the nodes that should get the key first
  * @param avoided the names of the nodes that should get the key only if no other node wants it
+ * @param isLastResort whether this node claims the key without telling the others, so that none hands it over
  */
-public record Placement(boolean isCandidate, Collection<String> preferred, Collection<String> avoided) {
-    public static final Placement ANYWHERE = new Placement(true, List.of(), List.of());
+public record Placement(
+        boolean isCandidate, Collection<String> preferred, Collection<String> avoided, boolean isLastResort) {
+    public static final Placement ANYWHERE = new Placement(true, List.of(), List.of(), false);
 
     public Placement {
         preferred = List.copyOf(new TreeSet<>(preferred)); // sorted, so that equals() ignores their order
         avoided = List.copyOf(new TreeSet<>(avoided));
+    }
+
+    /** The placement on the node {@code self}, which should have the key only if no other node wants it. */
+    public static Placement lastResort(String self) {
+        return new Placement(true, List.of(), List.of(self), true);
     }
 
     boolean isAnywhere() {
@@ -26,17 +33,17 @@ public record Placement(boolean isCandidate, Collection<String> preferred, Colle
 
     @CheckReturnValue
     public Placement candidate(boolean is) {
-        return new Placement(is, preferred, avoided);
+        return new Placement(is, preferred, avoided, isLastResort);
     }
 
     @CheckReturnValue
     public Placement preferred(Collection<String> nodes) {
-        return new Placement(isCandidate, nodes, avoided);
+        return new Placement(isCandidate, nodes, avoided, isLastResort);
     }
 
     @CheckReturnValue
     public Placement avoided(Collection<String> nodes) {
-        return new Placement(isCandidate, preferred, nodes);
+        return new Placement(isCandidate, preferred, nodes, isLastResort);
     }
 
     /**

@@ -412,7 +412,7 @@ public final class PlacementMachine {
             return;
         }
         List<Integer> keys = open.stream()
-                .filter(part -> part.stage != Stage.LEAVES && part.stage != Stage.GIVES)
+                .filter(part -> part.stage != Stage.LEAVES && part.stage != Stage.GIVES && !part.where.isLastResort())
                 .map(Part::hash)
                 .sorted()
                 .toList();

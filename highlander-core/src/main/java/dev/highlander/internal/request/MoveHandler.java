@@ -101,7 +101,13 @@ public final class MoveHandler {
                     + condition.problem().map(Object::toString).orElse("It is still connecting.");
         }
         return Stream.of(new Contends(
-                id, key, share, locks.node().name(), MessageCodec.fitted(hindrance), singleton.obeysOnlyStored()));
+                id,
+                key,
+                share,
+                locks.node().name(),
+                MessageCodec.fitted(hindrance),
+                singleton.obeysOnlyStored(),
+                singleton.followsAnotherKey()));
     }
 
     private static void leave(LocalSingleton singleton, Leave request, Messages nodes) {

@@ -25,8 +25,9 @@ public sealed interface MoveMessage {
      *
      * @param hindrance a sentence that says why the node would not take the key now; or empty
      * @param refuses whether the node ignores {@link Leave}
+     * @param follows see {@link LocalSingleton#followsAnotherKey}. Nodes of 0.3.0 ignore it
      */
-    record Contends(String id, Key key, Share share, String node, String hindrance, boolean refuses)
+    record Contends(String id, Key key, Share share, String node, String hindrance, boolean refuses, boolean follows)
             implements MoveMessage {
         public Contends {
             MessageCodec.check(hindrance);
@@ -34,7 +35,7 @@ public sealed interface MoveMessage {
 
         /** The answer of a node that has nothing to add. Nodes of 0.2.0 know no other. */
         public Contends(String id, Key key, Share share, String node) {
-            this(id, key, share, node, "", false);
+            this(id, key, share, node, "", false, false);
         }
     }
 
@@ -62,9 +63,11 @@ public sealed interface MoveMessage {
         if (message instanceof Contends contends) {
             String said = MessageCodec.message(
                     "contends", contends.id, contends.key.toString(), word(contends.share), contends.node);
-            return contends.hindrance.isEmpty() && !contends.refuses
-                    ? said
-                    : MessageCodec.message(said, contends.refuses ? "refuses" : "obeys", contends.hindrance);
+            String full = MessageCodec.message(said, contends.refuses ? "refuses" : "obeys", contends.hindrance);
+            if (contends.follows) {
+                return MessageCodec.message(full, "follows");
+            }
+            return contends.hindrance.isEmpty() && !contends.refuses ? said : full;
         }
         Leave leave = (Leave) message;
         return MessageCodec.message(
@@ -95,7 +98,8 @@ public sealed interface MoveMessage {
                         Share.valueOf(words[3].toUpperCase(Locale.ROOT)),
                         words[4],
                         words.length > 6 ? words[6] : "",
-                        words.length > 6 && words[5].equals("refuses"));
+                        words.length > 6 && words[5].equals("refuses"),
+                        words.length > 7 && words[7].equals("follows"));
             case "leave" ->
                 new Leave(
                         words[1],

@@ -193,6 +193,8 @@ public record RequestFindings(
                         .noneMatch(each -> each.key().equals(key.normal())
                                 && each.share() == Share.WAITS
                                 && !DirectorySnapshot.isCalled(each.node(), request.name())))
+                .filter(key -> answers.contenders().stream()
+                        .noneMatch(each -> each.follows() && each.key().equals(key.normal())))
                 .map(Key::toString)
                 .toList();
     }

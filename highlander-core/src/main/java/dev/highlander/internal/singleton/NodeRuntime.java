@@ -2,6 +2,7 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Highlander;
 import dev.highlander.NotHeldException;
+import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.NodeJobs;
@@ -98,10 +99,20 @@ public final class NodeRuntime {
 
     /** Opens the jobs of a singleton, and returns the recipe that runs them. */
     public JobsStart openJobs(
-            Key key, JobsStart recipe, long graceNanos, boolean obeysOnlyStored, Optional<String> file) {
-        OpenJob.Settings settings =
-                new OpenJob.Settings(graceNanos, obeysOnlyStored, file, () -> standstills.of(key, obeysOnlyStored));
+            Key key, JobsStart recipe, long graceNanos, boolean obeysOnlyStored, Optional<OfAgent> ofAgent) {
+        Optional<SameMachine> machine = ofAgent.flatMap(OfAgent::machine);
+        OpenJob.Settings settings = new OpenJob.Settings(
+                graceNanos,
+                machine.isPresent() ? 2 : 1,
+                obeysOnlyStored,
+                ofAgent.map(OfAgent::file),
+                () -> standstillOf(key, machine, obeysOnlyStored));
         return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));
+    }
+
+    /** A pause of a shared key pauses all its jobs. */
+    Optional<Standstill> standstillOf(Key key, Optional<SameMachine> machine, boolean onlyStored) {
+        return standstills.of(key, onlyStored).or(() -> machine.flatMap(one -> standstills.of(one.key(), onlyStored)));
     }
 
     StandstillRunner standstills() {

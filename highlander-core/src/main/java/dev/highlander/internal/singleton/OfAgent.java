@@ -5,19 +5,30 @@ import dev.highlander.TermStart;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
+import java.util.Optional;
 
 /**
  * Declares a child to be a job of {@code highlander agent}. The recipe is unwrapped when the singleton opens.
  *
  * @param file names one job file on one machine
  * @param mobility {@code BUSY} for a scheduled job, and {@code OPENS} or {@code STAYS} for a daemon
+ * @param machine the jobs that this one shares its machine with
  */
-public record OfAgent(TermStart recipe, String file, Mobility mobility) implements TermStart {
+public record OfAgent(TermStart recipe, String file, Mobility mobility, Optional<SameMachine> machine)
+        implements TermStart {
 
     /** {@code child} must have a recipe that needs a term. */
-    public static ChildSpec wrap(ChildSpec child, String file, Mobility mobility) {
+    public static ChildSpec wrap(ChildSpec child, String file, Mobility mobility, Optional<SameMachine> machine) {
         StartWithTerm start = (StartWithTerm) child.start();
-        return child.start(new StartWithTerm(child.id(), new OfAgent(start.recipe(), file, mobility)));
+        return child.start(new StartWithTerm(child.id(), new OfAgent(start.recipe(), file, mobility, machine)));
+    }
+
+    /** The child for the key that the jobs of {@code machine} share. */
+    public static ChildSpec sharedKey(SameMachine machine, String file, Mobility mobility) {
+        String id = machine.key().toString();
+        return ChildSpec.of(id, new StartWithTerm(id, new OfAgent(machine, file, mobility, Optional.of(machine))))
+                .shutdown(Shutdown.forEver());
     }
 
     @Override

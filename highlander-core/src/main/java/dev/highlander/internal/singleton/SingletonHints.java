@@ -43,14 +43,17 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
      *
      * @param address the address to report, unless the term publishes its own
      * @param mobility {@code NONE}, unless the singleton is a job of an agent
+     * @param machine present for a shared key, and for each of its jobs
      */
     public record Settings(
             @Nullable URI address,
             Placement placement,
             Mobility mobility,
             boolean obeysOnlyStored,
-            @Nullable PodLabel label) {
-        static final Settings NONE = new Settings(null, Placement.ANYWHERE, Mobility.NONE, false, null);
+            @Nullable PodLabel label,
+            Optional<SameMachine> machine) {
+        static final Settings NONE =
+                new Settings(null, Placement.ANYWHERE, Mobility.NONE, false, null, Optional.empty());
     }
 
     private final SingletonRunner runner;
@@ -60,6 +63,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private final Agenda decisions;
     private final PlacementRunner placements;
     private final @Nullable LabelKeeper label;
+    /** Set if this singleton claims a shared key. */
+    private final @Nullable SameMachine leads;
+    /** Set if this singleton is a job that needs a shared key. */
+    private final @Nullable SameMachine follows;
 
     /** Whether the child is being stopped so that any other node gets the key. */
     private boolean gives;
@@ -76,6 +83,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         this.runtime = runtime;
         this.decisions = threads.decisions();
         this.placements = threads.placements();
+        SameMachine machine = settings.machine().orElse(null);
+        this.leads = machine != null && machine.key().equals(key()) ? machine : null;
+        this.follows = leads == null ? machine : null;
         PodLabel wanted = settings.label();
         this.label = wanted == null ? null : new LabelKeeper(wanted, key(), locks.time(), threads, runner.reporter());
     }
@@ -97,6 +107,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (label != null) {
             decisions.execute(label::begin);
         }
+        settings.machine().ifPresent(machine -> machine.opened(runner));
         opened = true;
         int betterRanks = placement().rank(locks.node().name());
         Mobility first = settings.mobility();
@@ -127,6 +138,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             label.follow(changed.to() == State.RUNNING ? runner.term().orElse(null) : null);
         }
         locationChanged();
+        settings.machine().ifPresent(machine -> machine.changed(runner));
         gives = changed.to() == State.STOPPING
                 && !makesWay()
                 && (changed.reason() == Reason.CLOSED || changed.reason() == Reason.STEPPED_DOWN);
@@ -165,11 +177,16 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     private boolean mayNotRun() {
-        return !placement().isCandidate() || standstill().isPresent();
+        return !placement().isCandidate() || standstill().isPresent() || (follows != null && !follows.isHere());
+    }
+
+    @Override
+    public boolean followsAnotherKey() {
+        return follows != null;
     }
 
     Optional<Standstill> standstill() {
-        return runtime.standstills().of(key(), obeysOnlyStored());
+        return runtime.standstillOf(key(), settings.machine(), obeysOnlyStored());
     }
 
     @Override
@@ -216,6 +233,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (!placement().isCandidate()) {
             return Optional.of("It is not a candidate for this key.");
         }
+        if (follows != null && !follows.isHere() && standstill().isEmpty()) {
+            return Optional.of("The job runs only where the key " + follows.key() + " is held. Move that key instead.");
+        }
         if (makesWay()) {
             return Optional.of("It makes way for another move. Try again in a moment.");
         }
@@ -245,7 +265,11 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public Placement placement() {
-        return settings.placement();
+        return leads != null ? leads.placement() : follows != null ? Placement.ANYWHERE : settings.placement();
+    }
+
+    void placementChanged() {
+        decisions.execute(placements::lookSoon);
     }
 
     @Override
@@ -273,11 +297,12 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public Mobility mobility() {
-        Mobility given = mobility;
+        Mobility given = leads != null && mobility == Mobility.STAYS && leads.isMisplaced() ? Mobility.BUSY : mobility;
         if (given != Mobility.BUSY) {
             return given;
         }
-        boolean isIdle = state() == State.RUNNING && runner.jobs().stream().allMatch(OpenJob::isIdle);
+        boolean isIdle = state() == State.RUNNING
+                && (leads != null ? leads.isIdle() : runner.jobs().stream().allMatch(OpenJob::isIdle));
         return isMovedByHand ? Mobility.STAYS : isIdle ? Mobility.IDLE : Mobility.BUSY;
     }
 

@@ -127,6 +127,19 @@ public final class SingletonRunner implements Child {
         tell(new Event.Tick());
     }
 
+    /** Treats the key as lost, because {@code other} has lost its own. */
+    void loseWith(SingletonRunner other) {
+        Tenure present = tenure;
+        Hold hold = present.hold;
+        if (hold != null) {
+            present.lost(hold, other.tenure.loss);
+        }
+    }
+
+    Agenda decisions() {
+        return decisions;
+    }
+
     Key key() {
         return key;
     }
@@ -516,6 +529,9 @@ public final class SingletonRunner implements Child {
         /** A hold that the decisions thread has not seen yet. */
         private volatile @Nullable Hold incoming;
 
+        /** The cause, if {@link #hold} is lost. A lease may end without a word from the lock service. */
+        private volatile Loss loss = Loss.EXPIRED;
+
         private volatile boolean withdrawn;
         /** Whether a child was started under {@link #hold}. */
         private boolean isUsed;
@@ -528,6 +544,7 @@ public final class SingletonRunner implements Child {
                 if (!withdrawn && hold == null) {
                     hold = granted;
                     isUsed = false;
+                    loss = Loss.EXPIRED;
                     disturbances = new LeaseDisturbances();
                     handle(new Event.Granted());
                 } else {
@@ -546,6 +563,7 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void lost(Hold lostHold, Loss why) {
+            loss = why;
             tell(lostHold, new Event.Lost(why));
         }
 

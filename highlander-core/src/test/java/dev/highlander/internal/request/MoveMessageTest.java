@@ -28,8 +28,11 @@ class MoveMessageTest {
         all.put("contenders mail+relay", new Contenders(KEY));
         all.put("contends 7 mail+relay has node%3A7", new Contends("7", KEY, Share.HAS, "node:7"));
         all.put("contends 7 mail+relay leaves b", new Contends("7", KEY, Share.LEAVES, "b"));
-        all.put("contends 7 mail+relay leaves b obeys No.", new Contends("7", KEY, Share.LEAVES, "b", "No.", false));
-        all.put("contends 7 mail+relay has b refuses No.", new Contends("7", KEY, Share.HAS, "b", "No.", true));
+        all.put(
+                "contends 7 mail+relay leaves b obeys No.",
+                new Contends("7", KEY, Share.LEAVES, "b", "No.", false, false));
+        all.put("contends 7 mail+relay has b refuses No.", new Contends("7", KEY, Share.HAS, "b", "No.", true, false));
+        all.put("contends 7 mail+relay has b obeys  follows", new Contends("7", KEY, Share.HAS, "b", "", false, true));
         all.put("contends 7 mail+relay waits b", new Contends("7", KEY, Share.WAITS, "b"));
         all.put(
                 "leave 7 mail+relay 10000 anna+on+ops-1%3A99",

@@ -108,6 +108,9 @@ class StandstillVerdictTest {
                 .singleElement()
                 .asString()
                 .startsWith("No other node waits for relay.");
+
+        contenders = List.of(new Contends("2", RELAY, Share.LEAVES, "web-2", "", false, true));
+        assertThat(drain().orphans()).as("a job that follows another key").isEmpty();
     }
 
     @Test

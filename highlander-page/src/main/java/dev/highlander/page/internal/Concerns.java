@@ -147,7 +147,12 @@ final class Concerns {
                         Level.WARNING,
                         findings,
                         "If it should run, read its output, fix the cause, and restart an agent.");
-            case UNFIT -> add(key, Level.PROBLEM, findings, "Fix that on the machines, and reload the agents.");
+            case UNFIT ->
+                add(
+                        key,
+                        Level.PROBLEM,
+                        findings,
+                        "Fix that on the machines, or correct the job file and reload the agents.");
             case GONE -> addGone(key);
         }
         if (!findings.isEmpty()

@@ -86,6 +86,9 @@ public final class AgentDrill implements AutoCloseable {
     private static final List<String> SCHEDULED =
             List.of("plain-5", "fails-10", "detaches-20", "forks-35", "plain-45", "detaches-55", "plain-70");
 
+    /** More scheduled commands, which have one {@code same-machine}. */
+    public static final Set<String> TOGETHER = Set.of("plain-3", "fails-8", "detaches-25", "forks-40");
+
     private final List<String> launcher;
     private final List<String> options;
     private final Path directory;
@@ -143,7 +146,7 @@ public final class AgentDrill implements AutoCloseable {
     /** Starts the agents, causes the faults, and stops the agents. */
     public AgentVerdict run(List<Fault> faults) throws IOException, InterruptedException {
         Files.writeString(directory.resolve("command.pl"), COMMAND);
-        Stream.concat(DAEMONS.stream(), SCHEDULED.stream()).forEach(key -> versions.put(key, 0));
+        Stream.of(DAEMONS, SCHEDULED, TOGETHER).flatMap(Collection::stream).forEach(key -> versions.put(key, 0));
         writeJobs();
         for (int number = 0; number < CommandDrill.NODES; number++) {
             agents.add(start(number));
@@ -185,7 +188,7 @@ public final class AgentDrill implements AutoCloseable {
         versions.forEach((key, version) -> {
             String[] words = key.split("-", -1);
             boolean isDaemon = DAEMONS.contains(key);
-            yaml.append("  %s: {command: [perl, '%s', '%s', %d, %s, %s]%s%s}\n"
+            yaml.append("  %s: {command: [perl, '%s', '%s', %d, %s, %s]%s%s%s}\n"
                     .formatted(
                             key,
                             directory.resolve("command.pl"),
@@ -193,7 +196,8 @@ public final class AgentDrill implements AutoCloseable {
                             version,
                             words[0],
                             isDaemon ? "0" : words[1],
-                            isDaemon ? "" : ", schedule: '* * * * *'",
+                            isDaemon ? ", restart: always" : ", schedule: '* * * * *'",
+                            TOGETHER.contains(key) ? ", same-machine: together" : "",
                             key.matches("fails.*|detaches-20") ? ", retries: 1, retry-pause: 1s" : ""));
         });
         Files.writeString(directory.resolve("jobs.yaml"), yaml);
@@ -261,13 +265,14 @@ public final class AgentDrill implements AutoCloseable {
         strikes.add(new Strike(fault, victim.name, from, MachineClock.nanos(), changed));
     }
 
-    /** An agent with daemons, and with a scheduled run if there is such an agent. */
+    /** An agent with daemons, and with as many scheduled runs as possible. */
     private Agent victim() {
         int first = random.nextInt(agents.size());
         return IntStream.range(0, agents.size())
                 .mapToObj(i -> agents.get((first + i) % agents.size()))
                 .filter(agent -> on(agent).anyMatch(log -> log.tick.isEmpty()))
-                .max(Comparator.comparing(agent -> on(agent).anyMatch(log -> log.tick.isPresent())))
+                .max(Comparator.comparing(
+                        agent -> on(agent).filter(log -> log.tick.isPresent()).count()))
                 .orElseThrow();
     }
 
@@ -402,7 +407,8 @@ public final class AgentDrill implements AutoCloseable {
                             entry.tick().equals(old.tick()) && (entry.attempt() == old.attempt() || old.isOpen())));
             all.addAll(job.history());
         }
-        SCHEDULED.forEach(key -> records.putIfAbsent(key, new ArrayList<>()));
+        Stream.concat(SCHEDULED.stream(), TOGETHER.stream())
+                .forEach(key -> records.putIfAbsent(key, new ArrayList<>()));
     }
 
     /** The processes of this drill's commands, wherever they have gone. Only they have its folder of lines as an argument. */

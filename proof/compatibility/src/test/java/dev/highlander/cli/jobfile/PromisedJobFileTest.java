@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.compatibility.Promises;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -14,12 +16,13 @@ import org.junit.jupiter.api.condition.OS;
 @DisabledOnOs(OS.WINDOWS)
 class PromisedJobFileTest {
     private static final Path SAMPLE = Path.of("src/test/resources/jobs.yaml");
+    private static final Path LATER = SAMPLE.resolveSibling("jobs-0.4.0.yaml");
 
     @Test
     void each_key_is_allowed_in_the_same_places() throws IOException {
         List<String> lines = new ArrayList<>();
         for (Setting<?> setting : Setting.BY_NAME.values()) {
-            assertThat(SAMPLE).content().contains(" " + setting.name + ": ");
+            assertThat(Files.readString(SAMPLE) + Files.readString(LATER)).contains(" " + setting.name + ": ");
             if (setting.appliesTo(false)) {
                 lines.add(setting.name + " in a daemon");
             }
@@ -40,10 +43,12 @@ class PromisedJobFileTest {
     @Test
     void a_file_keeps_its_meaning() throws IOException {
         JobFile file = JobFile.read(SAMPLE, false);
+        JobFile later = JobFile.read(LATER, false);
 
         assertThat(file.errors()).isEmpty();
+        assertThat(later.errors()).isEmpty();
         Promises.in("job-file-hashes.txt")
-                .areExactly(file.jobs().stream()
+                .areExactly(Stream.concat(file.jobs().stream(), later.jobs().stream())
                         .map(job -> job.key() + " " + job.hash())
                         .toList());
     }

@@ -8,6 +8,7 @@ import dev.highlander.job.RunRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,10 @@ public record AgentVerdict(
      * @param changed the keys that a reload has changed or removed
      */
     public record Strike(Fault fault, String node, long from, long to, Set<String> changed) {
+        private boolean mayPart(Start before, Start after) {
+            return fault != Fault.RELOAD && node.equals(before.node) && to >= before.begin() && from <= after.begin();
+        }
+
         private boolean mayEnd(Start start) {
             boolean isDaemon = start.tick.isEmpty();
             return start.end() >= from - SLACK
@@ -104,6 +109,35 @@ public record AgentVerdict(
         }
         records.forEach((key, entries) -> wrong.addAll(untrueRecords(key, entries)));
         return wrong;
+    }
+
+    /** The violations of one {@code same-machine}: its jobs change their node only after a fault there, and after all their runs. */
+    public List<String> partings(Set<String> together) {
+        List<Start> runs = runsOf(together);
+        List<String> wrong = new ArrayList<>();
+        for (int i = 1; i < runs.size(); i++) {
+            Start before = runs.get(i - 1);
+            Start run = runs.get(i);
+            runs.subList(0, i).stream()
+                    .filter(other -> !other.node.equals(run.node) && other.end() > run.begin())
+                    .forEach(other -> wrong.add("on two machines at once: " + other + " and " + run));
+            if (!before.node.equals(run.node) && strikes.stream().noneMatch(strike -> strike.mayPart(before, run))) {
+                wrong.add("moved without a cause: " + run);
+            }
+        }
+        return wrong;
+    }
+
+    /** The nodes of the runs of these jobs, in order. */
+    public List<String> nodesOf(Set<String> keys) {
+        return runsOf(keys).stream().map(Start::node).toList();
+    }
+
+    private List<Start> runsOf(Set<String> keys) {
+        return starts.stream()
+                .filter(start -> keys.contains(start.key))
+                .sorted(Comparator.comparingLong(Start::begin))
+                .toList();
     }
 
     private List<String> untrueRecords(String key, Collection<RunRecord> entries) {

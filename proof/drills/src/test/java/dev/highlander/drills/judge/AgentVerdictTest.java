@@ -61,4 +61,19 @@ class AgentVerdictTest {
         assertThat(ofRuns(Fault.SIGKILL, Outcome.LOST, TICK.plusSeconds(60), cut))
                 .anyMatch(line -> line.contains("no record of the tick"));
     }
+
+    @Test
+    void jobs_of_one_machine_move_only_after_a_fault_and_after_their_runs() {
+        assertThat(partings(Fault.DRAIN, END)).isEmpty();
+        assertThat(partings(Fault.DRAIN, END / 2)).singleElement().asString().contains("at once");
+        assertThat(partings(Fault.RELOAD, END)).singleElement().asString().contains("without a cause");
+    }
+
+    private static List<String> partings(Fault fault, long movedAt) {
+        List<Start> runs = List.of(
+                start(Optional.of(TICK), "a", 1, 0, Line.Kind.STOP),
+                start(Optional.of(TICK), "b", 2, movedAt, Line.Kind.STOP));
+        return new AgentVerdict(runs, List.of(new Strike(fault, "a", 1, 2, Set.of())), Map.of(), List.of(), List.of())
+                .partings(Set.of("k"));
+    }
 }

@@ -1,0 +1,63 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.cli.jobfile.JobDefinition;
+import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.placement.Placement;
+import dev.highlander.internal.singleton.OfAgent;
+import dev.highlander.internal.singleton.SameMachine;
+import dev.highlander.lock.Key;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Claims the key of each {@code same-machine} for as long as this agent has one of its jobs. Used under the agent's lock. */
+final class SharedKeys {
+    private final Agent.Parts parts;
+    private final Highlander highlander;
+    private final Map<Key, SameMachine> machines = new HashMap<>();
+    private final Map<Key, Singleton> claimed = new HashMap<>();
+
+    SharedKeys(Agent.Parts parts, Highlander highlander) {
+        this.parts = parts;
+        this.highlander = highlander;
+    }
+
+    SameMachine named(Key name) {
+        return machines.computeIfAbsent(name, SameMachine::new);
+    }
+
+    /**
+     * Claims the keys of {@code open}, and gives up all others.
+     *
+     * @param open the jobs that have a singleton or are about to get one, the newest versions last
+     * @param incomplete the keys with a job that can't run on this machine
+     */
+    void follow(List<JobDefinition> open, Set<Key> incomplete, Mobility mobility) {
+        Map<Key, JobDefinition> wanted = new HashMap<>();
+        open.forEach(job -> job.sameMachine().ifPresent(name -> wanted.put(name, job)));
+        wanted.forEach((name, job) -> {
+            named(name)
+                    .place(
+                            incomplete.contains(name)
+                                    ? Placement.lastResort(parts.locks().node().name())
+                                    : Placement.ANYWHERE
+                                            .preferred(job.preferredNodes())
+                                            .avoided(job.avoidedNodes()));
+            claimed.computeIfAbsent(
+                    name,
+                    unused -> highlander
+                            .listener(new JobNarrator(parts.narrator().about(name.toString()), "its jobs", true))
+                            .start(name, OfAgent.sharedKey(named(name), parts.file(), parts.limited(mobility))));
+        });
+        claimed.forEach((name, singleton) -> {
+            if (!wanted.containsKey(name)) {
+                singleton.close(); // returns at once, because all its jobs have ended
+            }
+        });
+        claimed.keySet().retainAll(wanted.keySet());
+        machines.keySet().retainAll(wanted.keySet());
+    }
+}

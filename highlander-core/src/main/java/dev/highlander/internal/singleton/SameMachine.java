@@ -1,0 +1,158 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.State;
+import dev.highlander.Term;
+import dev.highlander.TermStart;
+import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.placement.Placement;
+import dev.highlander.lock.Key;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the jobs of one {@code same-machine} together. Each job is a singleton with a key of its own. One more singleton claims
+ * the shared key, with this recipe and a grace without a limit.
+ *
+ * <ul>
+ *   <li>The jobs claim their keys only while the shared key's child runs here. Elsewhere they stand still, but stay open, so that
+ *       standbys answer requests and notice an overdue job.
+ *   <li>That child ends only when all jobs have released their keys, so the shared key is released last.
+ *   <li>If the shared key is lost, the jobs stop as if they had lost their own.
+ * </ul>
+ */
+public final class SameMachine implements TermStart {
+    private final Key key;
+    private final List<SingletonRunner> jobs = new CopyOnWriteArrayList<>();
+    private volatile @Nullable SingletonRunner shared;
+    private volatile Placement placement = Placement.ANYWHERE;
+
+    // Used on the decisions thread.
+    private boolean beganAsLastResort;
+    private @Nullable CompletableFuture<Exit> stopping;
+
+    public SameMachine(Key key) {
+        this.key = key;
+    }
+
+    public Key key() {
+        return key;
+    }
+
+    /** Says where the shared key should go. A change stops nothing. */
+    public void place(Placement where) {
+        placement = where;
+        SingletonRunner present = shared;
+        if (present != null) {
+            present.hints().placementChanged();
+        }
+    }
+
+    Placement placement() {
+        return placement;
+    }
+
+    void opened(SingletonRunner runner) {
+        if (runner.key().equals(key)) {
+            shared = runner;
+        } else {
+            jobs.add(runner);
+        }
+    }
+
+    boolean isHere() {
+        SingletonRunner present = shared;
+        return present != null && present.state() == State.RUNNING;
+    }
+
+    /**
+     * Whether the balance may move the jobs. It usually must not, because one job may have left a file for the next. A job that
+     * became unable to run during this term moves nothing either, since that is often a typo which will reach all machines.
+     */
+    boolean isMisplaced() {
+        return beganAsLastResort && placement.isLastResort();
+    }
+
+    boolean isIdle() {
+        return jobs.stream()
+                .filter(job -> job.state() != State.STANDBY)
+                .flatMap(job -> job.jobs().stream())
+                .allMatch(OpenJob::isIdle);
+    }
+
+    /** Called on the decisions thread, once {@code runner} shows its new state. */
+    void changed(SingletonRunner runner) {
+        if (runner.state() == State.CLOSED) {
+            jobs.remove(runner);
+        } else if (runner == shared && isHere()) {
+            beganAsLastResort = placement.isLastResort();
+            jobs.forEach(job -> job.hints().standstillsChanged());
+        }
+        endIfReleased();
+    }
+
+    private void endIfReleased() {
+        CompletableFuture<Exit> ended = stopping;
+        if (ended != null && jobs.stream().allMatch(job -> job.state() == State.STANDBY)) {
+            stopping = null;
+            ended.complete(Exit.stopped());
+        }
+    }
+
+    @Override
+    public Child start(Term term) {
+        return new Jobs(Objects.requireNonNull(shared));
+    }
+
+    @Override
+    public boolean isPrompt() {
+        return true;
+    }
+
+    /** The child of the shared key. */
+    private final class Jobs implements Child {
+        private final SingletonRunner runner;
+        private final CompletableFuture<Exit> ended = new CompletableFuture<>();
+
+        Jobs(SingletonRunner runner) {
+            this.runner = runner;
+        }
+
+        @Override
+        public CompletableFuture<Exit> ended() {
+            return ended;
+        }
+
+        /** The grace has no limit, so only a loss sets a time for the kill. */
+        @Override
+        public void stop(StopReason why, long killBy) {
+            for (SingletonRunner job : jobs) {
+                if (killBy != Long.MAX_VALUE && !ended.isDone()) {
+                    job.loseWith(runner);
+                }
+                job.hints().standstillsChanged();
+            }
+            runner.decisions()
+                    .execute(
+                            () -> { // after the events above, so no job still has a claim
+                                stopping = ended;
+                                endIfReleased();
+                            });
+        }
+
+        @Override
+        public void kill(StopReason why) {
+            stop(why, 0);
+        }
+
+        @Override
+        public boolean isPrompt() {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,7 @@
+# Like jobs.yaml, for the keys of 0.4.0. That file can't have same-machine, because some of its daemons have no restart.
+jobs:
+  shared-rate:
+    command: report
+    every: 36h
+    same-machine: billing
+    enabled: true
