@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.State;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.JdbcLocks;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,7 +97,7 @@ class AdvisoryLocksBesideTablesTest {
                 .ifPresent(named::complete)));
         start(advisory, "relay");
         start(advisory, "left");
-        start(advisory, "free");
+        Singleton free = start(advisory, "free");
 
         assertThat(nextStart()).isEqualTo("free on advisory");
         assertThat(named.get(2, TimeUnit.MINUTES).what()).containsAnyOf("node tables", "node dead");
@@ -105,5 +107,12 @@ class AdvisoryLocksBesideTablesTest {
 
         relay.close();
         assertThat(nextStart()).isEqualTo("relay on advisory");
+
+        // A key is not taken back if a node of the tables has taken it during the outage.
+        execute("set search_path = other; insert into highlander_node values ('quick', 1, 0, 600000, 'quick');"
+                + " insert into highlander_key values (encode(sha256('default\\000free'), 'hex'), 'quick', 1, 'free')");
+        execute(
+                "select pg_terminate_backend(pid) from pg_stat_activity where datname = current_database() and application_name = 'advisory'");
+        Awaitility.await().atMost(2, TimeUnit.MINUTES).until(() -> free.state() == State.SETTLING);
     }
 }

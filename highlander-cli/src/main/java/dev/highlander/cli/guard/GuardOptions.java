@@ -46,7 +46,7 @@ public final class GuardOptions implements Settings.Aware {
             description =
                     "Let the nodes watch each other's processes. If a node is killed with its command, another one"
                             + " then takes over at once. auto listens at the private address that leads to the lock service,"
-                            + " on a free port. auto:PORT fixes the port, and ADDRESS:PORT both. Except on Postgres, the port"
+                            + " on a free port. auto:PORT fixes the port, and ADDRESS:PORT both. The port"
                             + " after a fixed one is used too. The guard runs as a small JVM. Default: off.")
     private Listen listen = Listen.OFF;
 

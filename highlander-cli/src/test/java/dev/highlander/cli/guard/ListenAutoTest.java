@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** {@code --listen auto} with real processes. On tables, a takeover needs the deaths of both the guard and its highlander. */
+/** {@code --listen auto} with real processes. A takeover needs the deaths of both the guard and its highlander. */
 @EnabledOnOs(OS.LINUX)
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
@@ -60,7 +60,7 @@ class ListenAutoTest {
     }
 
     /** Returns when the standby has an answer from each of the holder's announced processes. */
-    private void startBoth(String url, int processes) throws Exception {
+    private void startBoth(String url) throws Exception {
         String[] options = {"-v", "--listen=auto", "--lease=" + LEASE};
         holder = run(url, Tree.script(), options);
         tree = Tree.await(holder).isWhole();
@@ -68,7 +68,7 @@ class ListenAutoTest {
                 .as("the shell that tested the tools has ended")
                 .contains("-Dhighlander-guard");
         standby = run(url, tree.meet(), options);
-        Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> count(ANSWERS) == processes);
+        Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> count(ANSWERS) == 2);
     }
 
     private long count(String part) {
@@ -80,8 +80,8 @@ class ListenAutoTest {
         return Duration.ofNanos(System.nanoTime() - since);
     }
 
-    private void isReplacedWithoutASettle(String url, int processes) throws Exception {
-        startBoth(url, processes);
+    private void isReplacedWithoutASettle(String url) throws Exception {
+        startBoth(url);
         holder.awaitErr("reaches this node at 127.0.0.1:");
 
         long since = System.nanoTime();
@@ -90,22 +90,22 @@ class ListenAutoTest {
         assertThat(untilTakeover(since)).isLessThan(SETTLED);
         assertThat(standby.await()).isZero();
         assertThat(standby.out()).containsExactly("done");
-        assertThat(count(DEAD)).isEqualTo(processes);
+        assertThat(count(DEAD)).isEqualTo(2);
     }
 
     @Test
     void on_postgres_a_killed_highlander_is_replaced_without_a_settle() throws Exception {
-        isReplacedWithoutASettle(postgres, 1);
+        isReplacedWithoutASettle(postgres);
     }
 
     @Test
     void on_tables_a_killed_highlander_is_replaced_without_a_settle_once_its_guard_has_ended() throws Exception {
-        isReplacedWithoutASettle(tables, 2);
+        isReplacedWithoutASettle(tables);
     }
 
     @Test
     void on_tables_a_guard_that_is_killed_alone_frees_no_key() throws Exception {
-        startBoth(tables, 2);
+        startBoth(tables);
         ProcessHandle guard = holder.guard();
 
         long since = System.nanoTime();

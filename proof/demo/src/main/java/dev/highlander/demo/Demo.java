@@ -113,7 +113,8 @@ final class Demo {
     private int verdict(Verdict verdict) {
         boolean allTakenOver =
                 verdict.takeovers().stream().filter(Takeover::hit).count() == story.size()
-                        && verdict.takeovers().stream().allMatch(t -> t.took().isPresent());
+                        && verdict.takeovers().stream()
+                                .allMatch(t -> t.took().isPresent() || t.fault().mayBeSurvived());
         paper.text(Ink.PLAIN, Report.of("What the judge found in the logs of all processes", verdict));
         if (verdict.good() && allTakenOver) {
             paper.text(Ink.LOUD, "There was never more than one, and there was always one again.");

@@ -55,7 +55,6 @@ class DemoIT {
                 .containsPattern("node-\\d is connected")
                 .containsPattern("node-\\d RUNS the job, term \\d+\n")
                 .containsPattern("node-\\d works: \\d+ steps")
-                .containsPattern("RUNS the job, term \\d+, \\d.* after the fault")
                 .containsPattern("1 fault .* overlap 0 ms")
                 .containsPattern("\\| pg_terminate_backend \\| \\d+\\.\\d s, until it was killed \\| never \\|");
         assertThat(status).isEqualTo(Demo.GOOD);

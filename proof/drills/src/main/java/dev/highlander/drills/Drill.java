@@ -136,7 +136,7 @@ public final class Drill {
                 changeRecords(fault, victim, at);
             case TERMINATE_BACKEND, RESTART_FAST, RESTART_IMMEDIATE, CRASH, PROMOTION, PROMOTION_LOST_TAIL, SPLIT -> {
                 strikeSite(fault, victim);
-                awaitTakeover(fault, at);
+                awaitTakeoverOrTakeBack(fault, victim, at);
                 cluster.site().repair(fault);
             }
             case RESET, RESET_UNSEEN, POOLER_RESTART, RESET_STATISTICS, REPLICA_ATTACHES ->
@@ -211,7 +211,7 @@ public final class Drill {
     }
 
     /**
-     * A holder that sees its records change stops at once, which would hide a successor that starts too early. So every other time,
+     * A holder that sees its records change reacts at once, which would hide a successor that starts too early. So every other time,
      * the holder is cut off first, and works on until its lease ends.
      */
     private void changeRecords(Fault fault, NodeProcess victim, long at) throws InterruptedException {
@@ -219,8 +219,10 @@ public final class Drill {
         List<SilentProxy> wires = cluster.wires(victim);
         wires.forEach(wire -> wire.silence(isUnseen, isUnseen));
         strikeSite(fault, victim);
-        if (isUnseen || fault != Fault.EDIT_RUN) {
+        if (isUnseen) {
             awaitTakeover(fault, at);
+        } else if (fault != Fault.EDIT_RUN) {
+            awaitTakeoverOrTakeBack(fault, victim, at);
         } else { // the next heartbeat may overwrite the edit
             MachineClock.until(at + cluster.lease().settle());
         }
@@ -242,6 +244,20 @@ public final class Drill {
                         "somebody takes over after " + fault,
                         TAKEOVER_LIMIT,
                         () -> cluster.watch().lastStart() > at);
+    }
+
+    /** A holder that still works a lease after the fault has taken its key back. */
+    private void awaitTakeoverOrTakeBack(Fault fault, NodeProcess victim, long at) throws InterruptedException {
+        if (successorMeetsPredecessor || !fault.mayBeSurvived()) {
+            awaitTakeover(fault, at);
+            return;
+        }
+        long deadBy = MachineClock.nanos() + cluster.lease().nanos();
+        Watch watch = cluster.watch();
+        watch.await(
+                "somebody takes over or goes on after " + fault,
+                TAKEOVER_LIMIT,
+                () -> watch.lastStart() > at || watch.of(victim.name()).lastRun() > deadBy);
     }
 
     /** Such nodes may also ride out a fault, since the lock or the work does not notice it. */

@@ -50,7 +50,7 @@ final class Drills {
         assertThat(verdict.outOfOrder()).as("tokens out of order").isEmpty();
         assertHit(verdict, faults);
         assertThat(verdict.takeovers())
-                .filteredOn(takeover -> takeover.fault() != Fault.FREEZE_SHORT && takeover.fault() != Fault.EDIT_RUN)
+                .filteredOn(takeover -> !takeover.fault().mayBeSurvived())
                 .as("a takeover follows each fault that a child can't survive")
                 .allMatch(takeover -> takeover.took().isPresent());
     }

@@ -26,11 +26,14 @@ public final class Ports {
 
     private Ports() {}
 
-    /** Returns a port for a server that binds it later, even in another process. This JVM does not get it twice. */
+    /**
+     * Returns a port for a server that binds it later, even in another process. This JVM does not get it twice. The port is even,
+     * because {@code highlander run --listen} also uses the next one.
+     */
     public static int take() {
         int end = lowestOfClients();
         for (int tries = 0; tries < 1000; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(LOWEST, end);
+            int port = ThreadLocalRandom.current().nextInt(LOWEST, end) / 2 * 2;
             if (TAKEN.add(port)) {
                 if (isFree(port)) {
                     return port;

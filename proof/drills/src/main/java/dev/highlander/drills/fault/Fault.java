@@ -61,6 +61,16 @@ public enum Fault {
     }
 
     /** For people. */
+    /** Whether the child may go on, so that no takeover follows. */
+    public boolean mayBeSurvived() {
+        return switch (this) {
+            case TERMINATE_BACKEND, RESTART_FAST, RESTART_IMMEDIATE, CRASH, PROMOTION, PROMOTION_LOST_TAIL -> true;
+            case RESET, RESET_UNSEEN, POOLER_RESTART, RESET_STATISTICS, REPLICA_ATTACHES, FREEZE_SHORT -> true;
+            case DELETE_KEY, DELETE_RUN, DELETE_ALL, EDIT_RUN, FLUSH, OLD_DUMP -> true;
+            default -> false;
+        };
+    }
+
     @Override
     public String toString() {
         return text;

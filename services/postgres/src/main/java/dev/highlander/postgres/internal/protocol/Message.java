@@ -24,6 +24,8 @@ public sealed interface Message {
             boolean beats) implements Message {
         /** The word of a term that announces. Earlier versions ignore it. */
         static final String BEATS = "beats";
+        /** The word before the node, if the first process is its guard. */
+        static final String GUARDS = "guards";
 
         public Run(LockId lock, long token, long leaseMillis) {
             this(lock, token, leaseMillis, null, false);
@@ -89,8 +91,9 @@ public sealed interface Message {
 
     /** Reads what {@link Request.Run#words} writes. */
     private static @Nullable Announcement processes(String[] words) {
-        if (words.length > 7 && words[6].contains(",")) {
-            return AnnouncementFormat.parseAsOne(String.join(" ", words[5], words[6], words[7]));
+        int at = promisesBeats(words) ? 7 : 6;
+        if (words.length > at + 2 && words[at].equals(Run.GUARDS)) {
+            return AnnouncementFormat.parseAsOne(words[4] + " " + words[5] + "," + words[at + 1] + " " + words[at + 2]);
         }
         return words.length < 6 ? null : AnnouncementFormat.parse(words[4], words[5]);
     }

@@ -41,19 +41,19 @@ public sealed interface Request {
             return locksOf(terms);
         }
 
-        /**
-         * The words of the message after the token. Two processes come last, where versions up to 0.3.0 do not read them. Those
-         * versions would take the death of the first for the end of the child.
-         */
+        /** The words of the message after the token. A guard's node comes last, where versions up to 0.3.0 ignore it. */
         public String words(Lease lease) {
             StringBuilder words = new StringBuilder().append(lease.length().toMillis());
-            if (by != null && by.guarded() != null) {
-                return words + " " + (beats ? Message.Run.BEATS : "-") + " " + AnnouncementFormat.wire(by);
-            }
             if (by != null) {
-                words.append(' ').append(AnnouncementFormat.wire(by));
+                words.append(' ').append(AnnouncementFormat.wire(new Announcement(by.run(), by.at())));
             }
-            return (beats ? words.append(' ').append(Message.Run.BEATS) : words).toString();
+            if (beats) {
+                words.append(' ').append(Message.Run.BEATS);
+            }
+            Announcement node = by == null ? null : by.guarded();
+            return node == null
+                    ? words.toString()
+                    : words + " " + Message.Run.GUARDS + " " + AnnouncementFormat.wire(node);
         }
     }
 

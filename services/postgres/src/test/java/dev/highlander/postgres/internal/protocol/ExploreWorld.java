@@ -724,6 +724,10 @@ final class ExploreWorld extends ExploreState {
                 return; // both would be heard at the same moment
             }
         }
+        if (notification == ExploreMessages.back(sender)
+                && (sender == slot || (waiting > kept && (s[word] >>> 8 * (waiting - 1)) == notification))) {
+            return; // its own says nothing to it, and one is as good as two
+        }
         if (waiting == 8) {
             throw new IllegalStateException("More than 8 notifications wait for a session: allow for more.");
         }

@@ -2,6 +2,10 @@ package dev.highlander.postgres.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.internal.lifeline.AnnouncementFormat;
+import dev.highlander.lock.Lease;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -9,6 +13,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MessageTest {
     private static final LockId LOCK = LockId.of(42);
     private static final LockId PAIR = new LockId(-1, 7, true);
+
+    @Test
+    void a_run_names_a_guard_where_earlier_versions_read_it_and_then_its_node() {
+        String guard = "0".repeat(31) + "1 10.0.0.5:7000";
+        String node = "0".repeat(31) + "2 10.0.0.5:7001";
+        Announcement both = AnnouncementFormat.parseAsOne(guard + "," + node);
+
+        assertThat(AnnouncementFormat.wire(both)).as("what a standby watches").isEqualTo(guard + "," + node);
+        for (boolean beats : List.of(false, true)) {
+            String words = new Request.Run(List.of(), both, beats).words(Lease.DEFAULT);
+            assertThat(words).isEqualTo("10000 " + guard + (beats ? " beats" : "") + " guards " + node);
+            assertThat(Message.parse("run " + LOCK.wire() + " 5 " + words))
+                    .isEqualTo(new Message.Run(LOCK, 5, 10_000, both, beats));
+        }
+    }
 
     @Test
     void each_kind_is_read() {

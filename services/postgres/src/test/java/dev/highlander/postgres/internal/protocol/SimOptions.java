@@ -5,6 +5,8 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /**
  * What is simulated.
@@ -35,6 +37,13 @@ record SimOptions(
         boolean announces,
         boolean takesBack,
         Set<String> only) {
+    /** Thousands of keys are taken back, each with a line in this log. The field keeps the level from being collected. */
+    private static final Logger OUTAGES = Logger.getLogger("dev.highlander.lock.outage");
+
+    static {
+        OUTAGES.setLevel(Level.WARNING);
+    }
+
     /** A kind of fault, and the moment that it waits for. */
     record Aim(SimFault.Kind kind, SimFault.Moment moment) {}
 

@@ -15,14 +15,14 @@ final class SimTakeBackMutants {
 
     static void addTo(Map<String, Mutant> all) {
         SimOptions real = SimOptions.real().kept(Kept.NEVER).announcing().takingBack();
-        all.put("takes a key back after its stop was due", new Mutant(real.protocol(NeverOverdue::new), 0));
-        all.put("takes a key back without a second run", new Mutant(real.protocol(NoSecondRun::new), 0));
-        all.put("takes its second run for a check", new Mutant(real.protocol(RunExtends::new), 0));
-        all.put("extends an interrupted hold by any check", new Mutant(real.rules(new AnyCheck()), 0));
-        all.put("keeps its settle when it makes way", new Mutant(real.protocol(SimTakeBackMutants::keepsSettle), 0));
+        all.put("takes a key back without a second run", new Mutant(real.protocol(NoSecondRun::new), 2));
+        all.put("takes its second run for a check", new Mutant(real.protocol(RunExtends::new), 50));
+        all.put("extends an interrupted hold by any check", new Mutant(real.rules(new AnyCheck()), 2));
+        all.put("keeps its settle when it makes way", new Mutant(real.protocol(SimTakeBackMutants::keepsSettle), 190));
     }
 
-    private static final class NeverOverdue extends PostgresProtocol {
+    /** Two copies need a try that is late by more than a settle, which only the exploration permits. */
+    static final class NeverOverdue extends PostgresProtocol {
         NeverOverdue(Lease lease, LockId leaseLock, DoubleSupplier random) {
             super(lease, leaseLock, random);
         }

@@ -94,6 +94,23 @@ final class TakeBackSimulationTest {
     }
 
     @Test
+    void a_hold_whose_stop_has_begun_is_not_extended() {
+        Predicate<SimCalm> keepsDeadline = run -> {
+            SimChild child = run.judge.active().get(0);
+            child.becomeStubborn();
+            run.server.crash(LEASE * 61 / 100, 0);
+            run.pass(BORNE);
+            long deadBy = child.trueDeadBy();
+            run.pass(LEASE);
+            return child.trueDeadBy() == deadBy;
+        };
+
+        assertThat(outcomes(REAL, keepsDeadline)).containsOnly(true);
+        assertThat(outcomes(REAL.protocol(SimTakeBackMutants.NeverOverdue::new), keepsDeadline))
+                .contains(false);
+    }
+
+    @Test
     void the_child_of_a_numeric_key_stops() {
         assertThat(goesOn(SimOptions.real(), Outage.ENDED_SESSION::strike)).containsOnly(false);
     }
