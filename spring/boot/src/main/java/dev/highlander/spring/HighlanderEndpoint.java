@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -78,7 +79,12 @@ public final class HighlanderEndpoint {
         Reachability.Verdict verdict = watch.verdict();
         return new Overview(
                 locks.node().name(),
-                verdict.text() + verdict.problem().map(problem -> " " + problem).orElse(""),
+                verdict.text()
+                        + Stream.concat(
+                                        verdict.problem().stream(),
+                                        locks.problems().stream().skip(1))
+                                .map(problem -> " " + problem)
+                                .collect(Collectors.joining()),
                 locks.guarantee()
                         .lease()
                         .map(lease -> lease.length().toString())

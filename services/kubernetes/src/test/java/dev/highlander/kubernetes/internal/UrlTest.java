@@ -87,7 +87,7 @@ class UrlTest {
         assertRefused(
                 "kubernetes:?namespace=shop",
                 POD,
-                "It has these: application, ca-file, kubernetes-namespace, listen, share, token-file");
+                "It has these: application, ca-file, kubernetes-namespace, listen, share, stop-on-outage, token-file");
         assertRefused(PROXY + "&ca-file=" + account.resolve("ca.crt"), POD, "ca-file needs TLS");
         assertRefused(
                 PROXY.replace("127.0.0.1", "api.invalid") + "&token-file=" + account.resolve("token"),
