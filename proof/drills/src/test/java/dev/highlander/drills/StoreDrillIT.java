@@ -22,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.Highlander;
 import dev.highlander.drills.NodeArguments.Mode;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Report;
@@ -29,12 +30,15 @@ import dev.highlander.drills.judge.Verdict;
 import dev.highlander.embedded.KubernetesServer;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Namespace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -48,6 +52,8 @@ import org.junit.jupiter.api.function.Executable;
 class StoreDrillIT {
     private static final int FAULTS = Integer.getInteger("drills.faults", 150);
     private static final boolean CERTIFICATES = Boolean.getBoolean("drills.certificates");
+    private static final Optional<Path> RELEASED =
+            Optional.ofNullable(System.getProperty("drills.released")).map(Path::of);
 
     private static final List<Fault> OF_NODES = List.of(
             SIGTERM,
@@ -161,14 +167,25 @@ class StoreDrillIT {
         assertThat(verdict.overlapsAfter(SPLIT)).isNotEmpty();
     }
 
+    /** A second application, whose lease is ten times as long. */
+    private static Highlander neighbour(Site site, Lease lease) {
+        return Highlander.connect(LockSettings.of(site.url(site.ports()))
+                        .namespace(new Namespace("neighbour"))
+                        .lease(Lease.of(lease.length().multipliedBy(10))))
+                .withoutShutdownHook();
+    }
+
     /** Each fault waits until one copy runs, and so does the end of the drill. */
     private Verdict run(String title, Site site, Lease lease, List<Fault> faults) throws InterruptedException {
         Path logs = Drills.logs(title);
-        Cluster.Setup setup =
-                new Cluster.Setup(UrlNode.class, CERTIFICATES ? Mode.LISTENING_TASK : Mode.CAREFUL_TASK, lease, logs);
+        Cluster.Setup setup = new Cluster.Setup(
+                UrlNode.class, CERTIFICATES ? Mode.LISTENING_TASK : Mode.CAREFUL_TASK, lease, logs, false, RELEASED);
         System.out.println("Faults on " + title + ": seed " + seed + ", logs in " + logs);
         try (site;
+                Highlander neighbour = neighbour(site, lease);
                 Cluster cluster = Cluster.start(site, setup, Listener.none())) {
+            // A site strikes the key whose name comes first.
+            var unused = neighbour.run("zz-neighbour", term -> new CountDownLatch(1).await());
             try {
                 Drill.on(cluster, seed)
                         .afterCalmOf(CERTIFICATES ? lease.heartbeat() : 0)

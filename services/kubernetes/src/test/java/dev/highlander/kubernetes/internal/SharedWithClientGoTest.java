@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
 import dev.highlander.embedded.KubernetesServer.Tenant;
+import dev.highlander.lock.Lease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,9 @@ class SharedWithClientGoTest extends Scene {
     void a_node_waits_while_the_elector_leads_and_then_for_its_longer_lease() throws Exception {
         Process elector = elector();
         await().until(this::hasLed);
+        try (Highlander slow = node("slow", url, Lease.of(THEIR_LEASE))) {
+            awaitProblem(slow, "SHORT_SHARED_LEASE");
+        }
         Highlander node = node("a", url);
 
         awaitChecks(node, LONG_ENOUGH);

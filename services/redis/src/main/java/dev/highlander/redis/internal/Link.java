@@ -123,8 +123,8 @@ final class Link implements AutoCloseable {
     }
 
     /** Waits for the next message of a subscription. */
-    void awaitMessage() {
-        jedis.getUnflushedObject();
+    String awaitMessage() {
+        return texts(jedis.getUnflushedObject()).get(2);
     }
 
     static byte[] bytes(String text) {

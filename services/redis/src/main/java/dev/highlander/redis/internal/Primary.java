@@ -52,6 +52,8 @@ final class Primary implements AutoCloseable {
     private @Nullable Link current;
     private String proved = "";
     private int nextSentinel;
+    private long hurriesUntil = Long.MIN_VALUE;
+    private long lastLoginTook;
 
     Primary(RedisUrl url, Duration limit, Time time) {
         this.url = url;
@@ -177,17 +179,36 @@ final class Primary implements AutoCloseable {
         if (current != null && !current.closed.isDone()) {
             return current;
         }
+        if (!proved.isEmpty()) {
+            hurriesUntil = deadline();
+            proved = "";
+        }
         Link link = link(url.master.isEmpty() ? url.addresses.get(0) : askSentinels(url.master.get(), deadline), 0);
         current = link;
-        proved = "";
         var unused = link.closed.thenRun(() -> Optional.ofNullable(hints).ifPresent(Link::close));
-        return within(link, deadline, () -> {
-            link.connect(url.tls, url.login(), deadline - time.nanos());
+        long began = time.nanos();
+        long end = endOfLogin(deadline);
+        return within(link, end, () -> {
+            link.connect(url.tls, url.login(), end - began);
             if (url.database != 0) {
                 link.call(Command.SELECT, List.of(Integer.toString(url.database)));
+            } else if (end < deadline) {
+                link.call(Command.TIME, List.of()); // a server that hangs still accepts connections
             }
+            lastLoginTook = time.nanos() - began;
             return link;
         });
+    }
+
+    /**
+     * Just after a working connection was lost, a login that hangs is given up early, after 0.05 leases. Otherwise one attempt at
+     * a dead primary would use up the time in which a holder can take its keys back from the new one.
+     */
+    private long endOfLogin(long deadline) {
+        long now = time.nanos();
+        return now < hurriesUntil
+                ? Math.min(deadline, now + Math.max(limit.toNanos() / 6, 3 * lastLoginTook))
+                : deadline;
     }
 
     /** Begins with another Sentinel each time, also among those of one name, because one that is cut off goes on naming the old primary. */
@@ -196,7 +217,7 @@ final class Primary implements AutoCloseable {
         StoreException refusal = null;
         for (int left = count; ; left--) {
             nextSentinel++;
-            long share = time.nanos() + (deadline - time.nanos()) / (left + 1);
+            long share = endOfLogin(time.nanos() + (deadline - time.nanos()) / (left + 1));
             try (Link sentinel = link(url.addresses.get(Math.floorMod(nextSentinel, count)), nextSentinel / count)) {
                 return within(sentinel, share, () -> {
                     sentinel.connect(url.tls, url.sentinelLogin, share - time.nanos());

@@ -29,7 +29,7 @@ final class RedisExplanation extends Explanation {
     @Override
     public List<String> costs() {
         return List.of(
-                "2 connections for each 'highlander run', 5 writes in each lease, and a read after each write of any node.");
+                "2 connections for each 'highlander run', 5 writes and 5 reads in each lease, and a read whenever a key changes.");
     }
 
     @Override

@@ -10,13 +10,17 @@ import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Records in hashes of Redis. A view reads only what has changed, whenever a write has published a hint. */
+/** Records in hashes of Redis. A view reads only what has changed, when a write has published a {@linkplain Hints hint}. */
 final class RedisStore implements Store {
     private final Primary primary;
     private final Time time;
+    private final Set<String> ownLives = ConcurrentHashMap.newKeySet();
 
     RedisStore(RedisUrl url, Duration limit, Time time) {
         this.primary = new Primary(url, limit, time);
@@ -25,12 +29,15 @@ final class RedisStore implements Store {
 
     @Override
     public Optional<Item> create(String shelf, String name, Content content) {
-        return only(primary.ask(shelf, "write", Reply.arguments(name, "", content)));
+        Optional<Item> created = only(primary.ask(shelf, "write", Reply.arguments(name, "", content)));
+        created.map(Item::name).filter(Hints::isLife).ifPresent(ownLives::add);
+        return created;
     }
 
     @Override
     public Optional<Item> replace(String shelf, Item old, Content content) {
-        return only(primary.ask(shelf, "write", Reply.arguments(old.name(), old.version(), content)));
+        String request = Hints.isPlainHeartbeat(old, content) ? "heartbeat" : "write";
+        return only(primary.ask(shelf, request, Reply.arguments(old.name(), old.version(), content)));
     }
 
     @Override
@@ -56,38 +63,48 @@ final class RedisStore implements Store {
     @Override
     public void follow(Viewer viewer) throws InterruptedException {
         long deadline = primary.deadline();
-        try (Link hints = primary.subscribe(deadline)) {
-            Semaphore news = new Semaphore(0);
-            time.fork("highlander-redis-hints", () -> listen(hints, news));
+        try (Link channel = primary.subscribe(deadline)) {
+            BlockingQueue<String> news = new LinkedBlockingQueue<>();
+            time.fork("highlander-redis-hints", () -> listen(channel, news));
+            Hints hints = new Hints(ownLives);
             List<String> position = List.of("", "0");
-            while (true) {
+            do {
                 Reply view = primary.ask(LOCKS, "view", position, deadline);
+                List<Item> items = view.items();
                 if (view.is("all")) {
-                    viewer.all(view.items());
+                    hints = new Hints(ownLives);
+                    hints.read(items, List.of());
+                    viewer.all(items);
                 } else {
-                    viewer.changed(view.items(), Link.texts(view.parts().get(4)));
+                    List<String> deleted = Link.texts(view.parts().get(4));
+                    hints.read(items, deleted);
+                    viewer.changed(items, deleted);
                 }
                 position = List.of(view.text(2), view.text(3));
-                news.acquire();
-                news.drainPermits();
-                if (hints.closed.isDone()) {
-                    return;
-                }
+                showHeartbeats(news, hints, viewer);
+                news.clear(); // the next read covers them
                 deadline = primary.deadline();
-            }
+            } while (!channel.closed.isDone());
         }
     }
 
-    private static void listen(Link hints, Semaphore news) {
-        try (hints) {
+    /** Returns at the first hint that needs a read. */
+    private static void showHeartbeats(BlockingQueue<String> news, Hints hints, Viewer viewer)
+            throws InterruptedException {
+        for (Optional<Item> life = hints.apply(news.take()); life.isPresent(); life = hints.apply(news.take())) {
+            viewer.changed(List.of(life.get()), List.of());
+        }
+    }
+
+    private static void listen(Link channel, BlockingQueue<String> news) {
+        try (channel) {
             while (true) {
-                hints.awaitMessage();
-                news.release();
+                news.add(channel.awaitMessage());
             }
         } catch (JedisException ended) {
             // The next request reports the reason, if it lasts.
         } finally {
-            news.release();
+            news.add("");
         }
     }
 

@@ -65,14 +65,14 @@ final class Warnings {
                 .map(policy -> new Problem(
                         "EVICTION",
                         url + " has maxmemory-policy " + policy
-                                + ", so it may evict Highlander's records. That stops all singletons, and loses pauses and records of jobs.",
+                                + ", so it may evict Highlander's records. That loses pauses and records of jobs.",
                         "Set the policy to noeviction or a volatile one, or use another server."));
     }
 
     private Problem writesLost() {
         return new Problem(
                 "RECORDS_MAY_BE_OLD",
-                url + " has restarted, failed over or lost its keys, so all singletons start anew."
+                url + " has restarted, failed over or lost its keys."
                         + " Pauses, drains and records of jobs may be old or missing, and a recent tick may run again.",
                 "Check them with 'highlander status'. A single server keeps them with appendonly yes and appendfsync always.");
     }
@@ -81,8 +81,9 @@ final class Warnings {
         return new Problem(
                 "REPLICA_ATTACHED",
                 "A replica has attached to " + url
-                        + ". All singletons start anew, because it might have served another primary.",
-                "If this repeats, find out why the replica loses its connection.");
+                        + ", or CONFIG RESETSTAT has reset its count of replicas."
+                        + " The locks are written anew, because a replica might have served another primary.",
+                "If this repeats, find out why a replica loses its connection, or who resets the statistics.");
     }
 
     private Optional<Problem> shelfLost() {

@@ -48,11 +48,11 @@ local cause = not (noted[1] and generation and changes) and 'empty'
     or noted[2] ~= replicas and 'replica'
 
 -- Tells all views of a change. Without a name, they fall so far behind that they list anew.
-local function announce(name)
+local function announce(name, hint)
   changes = changes + (name and 1 or RING + 1)
   redis.call('HSET', locks, '.changes', changes, '.' .. changes % RING, name or '', '.size', 0)
   redis.call('HSET', locks, '.size', redis.call('HLEN', locks))
-  redis.call('PUBLISH', channel, '')
+  redis.call('PUBLISH', channel, hint or '')
 end
 
 if cause then
@@ -165,7 +165,13 @@ else
   value = redis.sha1hex(name .. json) .. ' ' .. json
   redis.call('HSET', shelf, name, value)
 end
-if shelf == locks then
+if request == 'heartbeat' then -- the class Hints reads this message, and nodes of 0.3.0 ignore its text
+  local written, seal = ARGV[10], ''
+  for i = 12, #ARGV, 2 do
+    seal = ARGV[i] == 'seal' and ARGV[i + 1] or seal
+  end
+  announce(name, table.concat({name, old[2], decode(name, value)[2], written, seal}, ' '))
+elseif shelf == locks then
   announce(name)
 else
   mark()

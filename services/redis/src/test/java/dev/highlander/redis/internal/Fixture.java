@@ -42,7 +42,7 @@ final class Fixture implements AfterEachCallback {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-    /** Each write makes all nodes of its database read. So tests that share a server would overload it if they shared a database. */
+    /** Most writes make all nodes of its database read. So tests that share a server would overload it if they shared a database. */
     static int nextDatabase() {
         return DATABASE.getAndIncrement();
     }
@@ -85,6 +85,11 @@ final class Fixture implements AfterEachCallback {
 
     static void await(Callable<Boolean> condition) {
         Awaitility.await().atMost(PATIENCE).until(condition);
+    }
+
+    /** How many scripts the server has run. */
+    static long scripts(RedisServer server) {
+        return Long.parseLong(server.info("cmdstat_evalsha").replaceFirst("calls=(\\d+),.*", "$1"));
     }
 
     /** Returns the failure of a request. */

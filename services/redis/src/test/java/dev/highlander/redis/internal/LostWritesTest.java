@@ -4,14 +4,22 @@ import static dev.highlander.redis.internal.Fixture.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
+import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.RedisWire;
 import dev.highlander.embedded.SentinelGroup;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.store.spi.Content;
+import dev.highlander.store.spi.Item;
+import dev.highlander.store.spi.Store;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -22,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** In each test the server loses the holder's key, and the holder can't know. The next copy must wait for it all the same. */
+/** In each test the server loses the holder's key. The holder takes it back, or else the next copy must wait for the holder's end. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class LostWritesTest {
@@ -31,6 +39,7 @@ class LostWritesTest {
 
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final List<Long> tokens = new CopyOnWriteArrayList<>();
+    private Singleton singleton;
 
     private Locks open(String node, String url) {
         return fixture.closing(Fixture.open(url, node, Namespace.DEFAULT));
@@ -38,7 +47,7 @@ class LostWritesTest {
 
     private Highlander run(String node, Locks locks) {
         Highlander highlander = fixture.closing(Highlander.with(locks).whenStuck(WhenStuck.REPORT));
-        var unused = highlander.run("relay", term -> {
+        singleton = highlander.run("relay", term -> {
             tokens.add(term.token());
             events.add(node + " began");
             try {
@@ -59,6 +68,56 @@ class LostWritesTest {
                 .map(Problem::code)
                 .filter(List.of(warnings)::contains)
                 .isPresent());
+    }
+
+    /** The long lease outlasts a restart on a busy machine. */
+    @Test
+    void a_holder_takes_its_key_back_after_each_loss() throws Exception {
+        RedisServer server = fixture.server();
+        RedisServer replica = fixture.server();
+        String url = server.url().replace("servers=1", "servers=3");
+        replica.command("REPLICAOF", "127.0.0.1", Integer.toString(server.port()));
+        Locks a = fixture.closing(Fixture.service(url).open(Node.named("a"), Lease.of(Duration.ofSeconds(40))));
+        run("a", a);
+        assertThat(next(events)).isEqualTo("a began");
+
+        for (Runnable loss : List.<Runnable>of(
+                () -> server.command("CONFIG", "RESETSTAT"),
+                () -> server.command("CLIENT", "KILL", "TYPE", "replica"),
+                () -> server.command("FLUSHALL"),
+                () -> {
+                    server.crash();
+                    server.startAgain();
+                })) {
+            String before = holderIn(url).orElseThrow();
+            loss.run();
+            Fixture.await(() ->
+                    holderIn(url).filter(life -> !life.equals(before)).isPresent() && !singleton.isHoldInterrupted());
+        }
+
+        assertThat(events).isEmpty();
+    }
+
+    /** The node and the life that the only key names. */
+    private static Optional<String> holderIn(String url) {
+        try (Store store = Fixture.service(url).store(Fixture.PATIENCE)) {
+            return store.list(Store.LOCKS).stream()
+                    .map(Item::content)
+                    .filter(key -> !key.fact("token").isEmpty())
+                    .map(Content::holder)
+                    .findAny();
+        }
+    }
+
+    @Test
+    void a_holder_stops_if_the_setting_says_so() throws Exception {
+        RedisServer server = fixture.server();
+        run("a", open("a", server.url() + "&stop-on-outage=true"));
+        assertThat(next(events)).isEqualTo("a began");
+
+        server.command("FLUSHALL");
+
+        assertThat(next(events)).isEqualTo("a ended");
     }
 
     @Test

@@ -31,6 +31,7 @@ class RedisStoreTest {
     final Fixture fixture = new Fixture();
 
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Item> changed = new LinkedBlockingQueue<>();
 
     @Test
     void a_write_needs_the_exact_version_and_a_replace_never_creates() {
@@ -159,6 +160,39 @@ class RedisStoreTest {
         assertThat(failure(() -> store.list(LOCKS)).problem().code()).isEqualTo("UNREACHABLE");
     }
 
+    @Test
+    void a_view_follows_the_plain_heartbeats_of_another_node_without_a_request() throws Exception {
+        RedisServer server = fixture.server();
+        Store store = fixture.store(server.url());
+        Item life = store.create(LOCKS, HintsTest.LIFE, HintsTest.heartbeat(0)).orElseThrow();
+        follow(fixture.store(server.url()));
+        assertThat(next(seen)).isEqualTo("all 1");
+        long before = Fixture.scripts(server);
+
+        for (int beat = 1; beat <= 20; beat++) {
+            life = store.replace(LOCKS, life, HintsTest.heartbeat(beat)).orElseThrow();
+            assertThat(next(changed)).isEqualTo(life);
+        }
+
+        assertThat(Fixture.scripts(server) - before).isLessThan(25);
+    }
+
+    @Test
+    void a_login_that_hangs_after_a_lost_connection_does_not_use_up_the_limit() {
+        Duration limit = Duration.ofMinutes(1);
+        RedisServer server = fixture.server();
+        RedisWire wire = fixture.closing(new RedisWire(server.port()));
+        Store store = fixture.closing(Fixture.service(server.url(wire.port())).store(limit));
+        assertThat(store.list(LOCKS)).isEmpty();
+        server.command("CLIENT", "KILL", "TYPE", "normal");
+        assertThat(failure(() -> store.list(LOCKS)).isRefusal()).isFalse();
+        wire.silence();
+        long began = System.nanoTime();
+
+        assertThat(failure(() -> store.list(LOCKS)).problem().code()).isEqualTo("UNREACHABLE");
+        assertThat(System.nanoTime() - began).isLessThan(limit.toNanos());
+    }
+
     private void follow(Store store) {
         Store.Viewer viewer = new Store.Viewer() {
             @Override
@@ -168,6 +202,7 @@ class RedisStoreTest {
 
             @Override
             public void changed(List<Item> items, List<String> deleted) {
+                changed.addAll(items);
                 if (!items.isEmpty() || !deleted.isEmpty()) {
                     seen.add("changed " + items.stream().map(Item::name).toList() + ", deleted " + deleted);
                 }

@@ -184,7 +184,7 @@ final class StoreSession {
         }
         actions.forEach(this::carryOut);
         if (!protocol.isClosing()) { // the end of the life is then no trouble
-            List<Condition.Problem> warnings = store.warnings();
+            List<Condition.Problem> warnings = troubles.warningsWith(store.warnings());
             conditions.warn(troubles, warnings, telling::execute);
             conditions.become(troubles.condition(wasReady, notesRead == notesWanted, warnings), telling::execute);
         }
@@ -214,6 +214,8 @@ final class StoreSession {
             lifelines.watch(watch.announcements());
         } else if (action instanceof Action.Settled) {
             lifelines.settles();
+        } else if (action instanceof Action.ShortLease other) {
+            troubles.shortLease(other.key(), other.seconds());
         } else if (action instanceof Action.Told told) {
             telling.execute(() -> messages.arrived(told.text()));
         } else if (action instanceof Action.Unsealed unsealed) {

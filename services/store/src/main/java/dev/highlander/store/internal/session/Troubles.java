@@ -3,12 +3,16 @@ package dev.highlander.store.internal.session;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.store.spi.StoreException;
+import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The present failures of a node's requests, and the condition that follows from them. Each is logged when it begins. */
@@ -25,6 +29,7 @@ final class Troubles {
 
     private final String where;
     private final Map<Kind, StoreException> failures = new EnumMap<>(Kind.class);
+    private final Map<String, Problem> shortLeases = new TreeMap<>();
     private List<Problem> warnings = List.of();
     private boolean wasReady;
 
@@ -60,6 +65,22 @@ final class Troubles {
     /** Forgets an outage that a write to a key has met, since that write may never be repeated. */
     void confirmed() {
         failures.computeIfPresent(Kind.OTHER, (kind, failure) -> failure.isRefusal() ? failure : null);
+    }
+
+    /** This warning stays, because the danger begins only when this node leads and the other elector can't be seen. */
+    void shortLease(String key, long seconds) {
+        shortLeases.put(
+                key,
+                new Problem(
+                        "SHORT_SHARED_LEASE",
+                        "Another elector shares the key " + key + " with a lease duration of only " + seconds
+                                + " s, so it may lead while this node's copy still runs.",
+                        "Use a lease of at most " + DurationText.of(Duration.ofMillis(seconds * 800))
+                                + ", or raise that elector's duration to 1.25 leases."));
+    }
+
+    List<Problem> warningsWith(List<Problem> ofStore) {
+        return Stream.concat(shortLeases.values().stream(), ofStore.stream()).toList();
     }
 
     Condition condition(boolean isConfirmed, boolean hasNotes, List<Problem> ofStore) {
