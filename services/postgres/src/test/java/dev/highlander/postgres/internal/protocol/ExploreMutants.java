@@ -96,12 +96,6 @@ final class ExploreMutants {
                 .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.NO_ROOM_TO_ANNOUNCE);
         add(all, 10, "stops announcing without quiet", crowded);
         add(all, 11, "extends an interrupted hold by any check", clean.kinds(Fault.SERVER_ENDS_A_SESSION));
-        add(
-                all,
-                11,
-                "takes a key back after its stop was due",
-                ExploreConfig.of(2, 2, 2, 3, Way.AFTER_A_CLEAN_RELEASE).kinds(Fault.SERVER_ENDS_A_SESSION),
-                SimOptions.real().takingBack().protocol(SimTakeBackMutants.NeverOverdue::new));
         return all;
     }
 

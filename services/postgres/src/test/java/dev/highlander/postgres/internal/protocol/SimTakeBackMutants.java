@@ -17,11 +17,11 @@ final class SimTakeBackMutants {
         SimOptions real = SimOptions.real().kept(Kept.NEVER).announcing().takingBack();
         all.put("takes a key back without a second run", new Mutant(real.protocol(NoSecondRun::new), 2));
         all.put("takes its second run for a check", new Mutant(real.protocol(RunExtends::new), 50));
-        all.put("extends an interrupted hold by any check", new Mutant(real.rules(new AnyCheck()), 2));
+        all.put("extends an interrupted hold by any check", new Mutant(real.protocol(SimTakeBackMutants::anyCheck), 2));
         all.put("keeps its settle when it makes way", new Mutant(real.protocol(SimTakeBackMutants::keepsSettle), 190));
     }
 
-    /** Two copies need a try that is late by more than a settle, which only the exploration permits. */
+    /** This extends a hold whose stop has begun. For two copies, the node would also have to miss the later term. */
     static final class NeverOverdue extends PostgresProtocol {
         NeverOverdue(Lease lease, LockId leaseLock, DoubleSupplier random) {
             super(lease, leaseLock, random);
@@ -68,6 +68,18 @@ final class SimTakeBackMutants {
         boolean isConfirmedBy(Phase atCheck) {
             return true;
         }
+    }
+
+    /** Standbys ignore {@code back}, as earlier versions do. Making way would hide the mistake. */
+    private static PostgresProtocol anyCheck(Lease lease, LockId leaseLock, DoubleSupplier random) {
+        return new PostgresProtocol(new AnyCheck(), lease, leaseLock, random) {
+            @Override
+            public List<Action> on(Event event, long now) {
+                return event instanceof Event.Heard heard && heard.payload().startsWith("back ")
+                        ? List.of()
+                        : super.on(event, now);
+            }
+        };
     }
 
     private static final class KeptSettle extends PostgresRules {
