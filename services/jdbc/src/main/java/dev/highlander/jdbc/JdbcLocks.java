@@ -67,7 +67,7 @@ public final class JdbcLocks implements Locks {
     private JdbcLocks(Builder builder, Connector connector) {
         this.node = builder.node == null ? Node.here() : builder.node;
         this.namespace = builder.namespace;
-        this.rules = new TableRules(builder.lease);
+        this.rules = new TableRules(builder.lease, builder.stopsOnOutage);
         this.time = builder.time;
         this.directory = new TableDirectory(connector, builder.schema);
         this.session = new JdbcSession(
@@ -224,6 +224,7 @@ public final class JdbcLocks implements Locks {
         private Lease lease = Lease.DEFAULT;
         private Time time = Time.system();
         private boolean notReplicated;
+        private boolean stopsOnOutage;
         private Listen listen = Listen.OFF;
         private @Nullable String schema;
 
@@ -311,6 +312,16 @@ public final class JdbcLocks implements Locks {
          */
         public Builder notReplicated() {
             notReplicated = true;
+            return this;
+        }
+
+        /**
+         * Stops all children as soon as this node notices a restart or a failover of the database. By default they go on in the
+         * same term, if the database has kept their rows and accepts writes again within 0.3 leases. A broken connection to a
+         * server that keeps running stops no child by itself, with or without this setting.
+         */
+        public Builder stopOnOutage() {
+            stopsOnOutage = true;
             return this;
         }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Some processes on a real server. Again and again something happens to the one whose child runs, or to the server, and
- * another child has to start without an overlap.
+ * that child has to go on, or another one has to start without an overlap.
  */
 final class Drill implements AutoCloseable {
     private static final long MILLI = 1_000_000L;

@@ -2,18 +2,25 @@ package dev.highlander.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
 import dev.highlander.embedded.LocalServer;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Node;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +87,63 @@ final class FailoverTest {
             assertThat(next.await().token()).isGreaterThan(hold.token());
             holder.end();
             next.end();
+        }
+    }
+
+    /** The node borrows its connections, so it first gets the dead ones of the pool. Its lease outlasts the slowest restart. */
+    @Test
+    void a_restart_of_mariadb_ends_only_terms_that_are_lost_or_asked_to_stop() throws Exception {
+        Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
+        Duration limit = Duration.ofMinutes(2);
+        Lease lease = Lease.of(Duration.ofMinutes(10));
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        try (MySqlServer server = MySqlServer.start(Make.MARIADB);
+                HikariDataSource pool = new HikariDataSource()) {
+            Administrator.execute(
+                    Nodes.settled(server.url()), "update highlander_server set longest_lease_ms = 600000");
+            pool.setDataSource(StandIn.watched(server.url(), sql -> {}));
+            try (JdbcLocks locks =
+                            JdbcLocks.builder().dataSource(pool).lease(lease).connect();
+                    JdbcLocks strict = JdbcLocks.builder()
+                            .url(server.url())
+                            .lease(lease)
+                            .stopOnOutage()
+                            .connect();
+                    Highlander highlander = Highlander.with(locks).withoutShutdownHook()) {
+                Claimed kept = new Claimed(locks, "kept");
+                Claimed lost = new Claimed(locks, "lost");
+                Claimed stopped = new Claimed(strict, "stopped");
+                highlander.schedule(JobSpec.of("backup", Schedule.fixedRate(Duration.ofDays(1)), run -> {
+                    begun.countDown();
+                    mayEnd.await();
+                }));
+                await().atMost(limit).until(() -> begun.getCount() == 0 && lost.isStartable() && stopped.isStartable());
+                Hold hold = kept.await();
+                Administrator.execute(server.url(), "delete from highlander_key where name = 'lost'");
+
+                server.crash();
+                await().atMost(limit).until(hold::isInterrupted);
+                long deadline = hold.deadBy();
+                mayEnd.countDown();
+                server.startAgain();
+
+                await().atMost(limit).until(() -> !hold.isInterrupted());
+                lost.awaitLoss();
+                stopped.awaitLoss();
+                assertThat(kept.isLost()).isFalse();
+                assertThat(hold.deadBy()).isGreaterThan(deadline);
+                assertThat(lost.await().deadBy()).isLessThan(hold.deadBy());
+                await().atMost(limit)
+                        .ignoreExceptions()
+                        .until(() -> JobStatus.allOf(server.url())
+                                .get(0)
+                                .lastSuccess()
+                                .isPresent());
+                kept.end();
+                lost.end();
+                stopped.end();
+            }
         }
     }
 

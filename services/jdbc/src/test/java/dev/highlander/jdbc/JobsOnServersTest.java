@@ -125,8 +125,8 @@ final class JobsOnServersTest {
     }
 
     private static void awaitHeartbeats(List<String> sent, int count) {
-        long before = count(sent, "beat = beat + 1");
-        await().atMost(LIMIT).until(() -> count(sent, "beat = beat + 1") >= before + count);
+        long before = count(sent, "set beat = ");
+        await().atMost(LIMIT).until(() -> count(sent, "set beat = ") >= before + count);
     }
 
     private static long count(List<String> sent, String part) {

@@ -2,20 +2,24 @@ package dev.highlander.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Hold;
 import dev.highlander.lock.Namespace;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,41 @@ final class SlowLogInTest {
 
             assertThat(Nodes.awaitCondition(locks, Condition::isReached)).isEqualTo(Condition.ready());
             later.countDown();
+        }
+    }
+
+    @Test
+    void is_overtaken_by_another_while_a_hold_is_interrupted() throws Exception {
+        CountDownLatch over = new CountDownLatch(1);
+        AtomicInteger logIns = new AtomicInteger();
+        AtomicReference<Connection> latest = new AtomicReference<>();
+        DataSource secondHangs = (DataSource) Proxy.newProxyInstance(
+                DataSource.class.getClassLoader(), new Class<?>[] {DataSource.class}, (self, method, arguments) -> {
+                    if (!method.getName().equals("getConnection")) {
+                        return false;
+                    }
+                    if (logIns.incrementAndGet() == 2) {
+                        over.await();
+                    }
+                    Connection opened = DriverManager.getConnection("jdbc:h2:mem:overtaken;DB_CLOSE_DELAY=-1");
+                    latest.set(opened);
+                    return opened;
+                });
+        try (ManualTime time = ManualTime.running();
+                JdbcLocks locks =
+                        JdbcLocks.builder().dataSource(secondHangs).time(time).connect()) {
+            Claimed holder = new Claimed(locks, "relay");
+            Hold hold = holder.await();
+            latest.get().close();
+            time.advance(Duration.ofSeconds(1));
+            await().atMost(Duration.ofMinutes(1)).until(() -> hold.isInterrupted() || logIns.get() >= 3);
+
+            time.advance(Duration.ofMillis(500));
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> logIns.get() >= 3 && !hold.isInterrupted());
+            assertThat(holder.isLost()).isFalse();
+            holder.end();
+            over.countDown();
         }
     }
 

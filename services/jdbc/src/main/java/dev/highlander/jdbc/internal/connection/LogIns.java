@@ -36,10 +36,16 @@ public final class LogIns {
         if (spare != null) {
             latest.complete(spare);
             spare = null;
-        } else {
+        }
+        beginAnother();
+        return latest;
+    }
+
+    /** Begins one more log-in if the result of {@link #next} still waits. The first log-in that ends completes that result. */
+    public synchronized void beginAnother() {
+        if (!latest.isDone()) {
             loggingIn = time.fork("highlander-jdbc-log-in " + node, this::logIn);
         }
-        return latest;
     }
 
     private void logIn() {

@@ -17,7 +17,7 @@ public sealed interface Action {
     /** The child may start while the trust of {@code life} lasts. {@code previous} is the token of the term before, if certain. */
     record Grant(long claim, long hold, String life, long token, OptionalLong previous) implements Action {}
 
-    /** All holds of {@code life} are trusted for a lease that begins at {@code from}. */
+    /** All holds of {@code life} that are not lost are trusted for a lease that begins at {@code from}. */
     record Trust(String life, Moment from) implements Action {}
 
     record Lose(long hold, Loss why) implements Action {}

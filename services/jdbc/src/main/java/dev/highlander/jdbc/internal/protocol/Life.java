@@ -3,20 +3,36 @@ package dev.highlander.jdbc.internal.protocol;
 import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.spi.Moment;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One row of this node in the table of nodes, from its insert until nothing depends on it any more. */
 final class Life {
     final String id;
-    final Server server;
+    Server server;
+    /** Null unless the server seems to have changed. */
+    @Nullable
+    Move move;
+    /** Whether a connection or a heartbeat has failed under a hold, and no heartbeat was confirmed since. */
+    boolean isInterrupted;
+
     boolean entered;
     /** The start of the present lease; null before the first confirmed heartbeat. */
     @Nullable
     Moment trust;
     /** A lower bound of the beat in this life's row. */
     long lowestBeat;
+    /** The number of the last heartbeat that was sent. */
+    private long lastBeat;
+    /** The tokens above the clock that this life has sent, by key. The clock keeps all other tokens from being used again. */
+    final Map<String, Long> raisedTokens = new HashMap<>();
+
+    boolean hasMoved;
+    /** Whether this life has begun a first wait, during which other lives may move. */
+    boolean hasWaited;
     /** The time from which this life may take keys. It is unknown before the first confirmed heartbeat. */
     long takesFrom = Long.MAX_VALUE;
     /** Whether this life must still record the end of its first wait, so that other nodes can skip their own wait. */
@@ -38,17 +54,32 @@ final class Life {
         this.server = server;
     }
 
-    void polled(List<NodeRow> rows) {
+    Request.Beat nextBeat(Server on) {
+        return new Request.Beat(id, on.incarnation(), move == null ? lowestBeat : 0, ++lastBeat, freed);
+    }
+
+    void arriveAt(Server target) {
+        server = target;
+        move = null;
+        hasMoved = true;
+        unproven = null;
+    }
+
+    /** Returns the lives of the first poll whose beats have now changed for the first time. */
+    Set<String> polled(List<NodeRow> rows) {
+        Set<String> proven = new HashSet<>();
         boolean isFirst = unproven == null;
         Map<String, Long> beats = unproven == null ? new HashMap<>() : unproven;
         for (NodeRow row : rows) {
             if (isFirst && !row.life().equals(id)) {
                 beats.put(row.life(), row.beat());
-            } else {
-                beats.computeIfPresent(row.life(), (life, first) -> first == row.beat() ? first : null);
+            } else if (beats.getOrDefault(row.life(), row.beat()) != row.beat()) {
+                beats.remove(row.life());
+                proven.add(row.life());
             }
         }
         unproven = beats;
+        return proven;
     }
 
     boolean hasPolled() {

@@ -23,12 +23,13 @@ public sealed interface Request {
     record Enter(String life) implements Request {}
 
     /**
-     * Confirms that the life has its row, on the server where it began. Also writes how often the life has released keys, for
+     * Confirms that the life has its row, on the named server. Also writes how often the life has released keys, for
      * other nodes to read.
      *
      * @param lowestBeat a row with a lower beat comes from an older copy of the table (rule 10)
+     * @param number the new beat, which is above all that the life has sent before
      */
-    record Beat(String life, String incarnation, long lowestBeat, long freed) implements Request {}
+    record Beat(String life, String incarnation, long lowestBeat, long number, long freed) implements Request {}
 
     /** Reads the rows of all lives. */
     record Poll() implements Request {}
@@ -66,8 +67,8 @@ public sealed interface Request {
     /** Counts the keys of a life, and checks that this user may still take keys. */
     record Count(String life) implements Request {}
 
-    /** Reads the keys of a life, with their tokens. */
-    record ReadOwn(String life) implements Request {}
+    /** Reads the keys of a life, with their tokens. Finds none on another incarnation of the server. */
+    record ReadOwn(String life, String incarnation) implements Request {}
 
     /** Records that a node has completed the first wait in this incarnation of the server. */
     record Settle(String incarnation) implements Request {}

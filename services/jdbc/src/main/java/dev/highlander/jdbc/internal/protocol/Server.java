@@ -1,7 +1,7 @@
 package dev.highlander.jdbc.internal.protocol;
 
 /**
- * The facts about the server that a node reads before each life.
+ * The facts about the server that a node reads before each life or move.
  *
  * @param incarnation a name of the server that changes with each start and each failover
  * @param settled the incarnation in which some node has completed the first wait, or {@code -}

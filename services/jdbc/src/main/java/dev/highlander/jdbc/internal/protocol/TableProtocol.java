@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * clock.
  *
  * <p>A node has one row, its <em>life</em>, and confirms it by heartbeats. All its keys name that row as their holder. Each
- * heartbeat increments a counter in the row, the <em>beat</em>. If the beat does not change for too long, any other node
+ * heartbeat raises a counter in the row, the <em>beat</em>. If the beat does not change for too long, any other node
  * deletes the row, which frees all of its keys. One request is under way at a time. {@link TableRules} has the rules that
  * safety rests on.
  */
@@ -173,10 +173,16 @@ public final class TableProtocol {
         if (isFinished()) {
             return NEVER;
         }
-        long leaseEnds = life == null || life.trust == null
-                ? NEVER
-                : life.trust.deadBy(rules.lease().nanos(), now.leap());
-        return Math.min(leaseEnds, flight != null ? flight.limit : pausedUntil > now.at() ? pausedUntil : nextDueAt());
+        return Math.min(
+                leaseEnds(), flight != null ? flight.limit : pausedUntil > now.at() ? pausedUntil : nextDueAt());
+    }
+
+    private long leaseEnds() {
+        if (life == null || life.trust == null) {
+            return NEVER;
+        }
+        long deadBy = life.trust.deadBy(rules.lease().nanos(), now.leap());
+        return life.move == null ? deadBy : rules.leaseEndsInMove(deadBy);
     }
 
     /** Ignores times that have passed: an overdue request is delayed by a setback, and waits for its retry time. */
@@ -199,7 +205,12 @@ public final class TableProtocol {
 
     /** Whether this node can take keys as they become free. */
     public boolean isReady() {
-        return life != null && life.trust != null && isSettled() && !setbacks.hinder();
+        return life != null && life.trust != null && !life.isInterrupted && isSettled() && !setbacks.hinder();
+    }
+
+    /** Whether the holds wait for a heartbeat after a failed connection, or after a change of the server. */
+    public boolean isInterrupted() {
+        return life != null && life.isInterrupted;
     }
 
     /** Whether some kind of request has failed, and has not succeeded since. */
@@ -291,9 +302,7 @@ public final class TableProtocol {
     // The end of a life.
 
     private void endLease() {
-        if (life != null
-                && life.trust != null
-                && now.at() >= life.trust.deadBy(rules.lease().nanos(), now.leap())) {
+        if (life != null && now.at() >= leaseEnds()) {
             end(life, Loss.EXPIRED);
         }
     }
@@ -302,6 +311,15 @@ public final class TableProtocol {
     private void end(Life ended, Loss why) {
         life = null;
         over.add(ended);
+        forgetRows();
+        holdsOf(ended).forEach(held -> actions.add(new Action.Lose(held.id(), why)));
+    }
+
+    private List<Tenure> holdsOf(Life holder) {
+        return holds.values().stream().filter(held -> held.life() == holder).toList();
+    }
+
+    private void forgetRows() {
         announcer.cancel().forEach(grant -> release(grant.hold(), true));
         givenUp.clear();
         free.clear();
@@ -310,11 +328,6 @@ public final class TableProtocol {
         contests.forEach((key, contest) -> unknown.put(key, contest.name)); // the next server may have lost these rows
         contests.values().forEach(contest -> contest.lastHolder = null);
         countDiffers = false;
-        for (Tenure held : holds.values()) {
-            if (held.life() == ended) {
-                actions.add(new Action.Lose(held.id(), why));
-            }
-        }
     }
 
     /** Rule 10: other nodes may still run keys that the table shows as free. */
@@ -329,6 +342,60 @@ public final class TableProtocol {
 
     private boolean isPresent(String id) {
         return life != null && life.id.equals(id);
+    }
+
+    // Outages (rule 13).
+
+    private void interrupt(Life present) {
+        present.isInterrupted = true;
+        present.move = present.move == null ? null : Move.BEGUN; // the next connection may reach yet another server
+        pausedUntil = Math.min(pausedUntil, now.at() + rules.interruptedPause());
+    }
+
+    /** A statement has not found the rows of this life. Either they are lost, or the server has a new incarnation. */
+    private void missedRows(Life present) {
+        if (present.move == null && rules.mayMove(present.holds)) {
+            present.move = Move.BEGUN;
+            interrupt(present);
+        } else {
+            endForLostRows(present);
+        }
+    }
+
+    private Request nextWhileInterrupted(Life present) {
+        Move move = present.move;
+        if (move == null) {
+            return present.nextBeat(present.server);
+        }
+        Server target = move.target();
+        if (target == null) {
+            return new Request.Look();
+        }
+        if (!move.hasReadKeys()) {
+            return new Request.ReadOwn(present.id, target.incarnation());
+        }
+        SortedMap<String, Long> released = setbacks.batch(Request.Release.class, givenUp, now.at());
+        return released.isEmpty() ? present.nextBeat(target) : new Request.Release(present.id, released);
+    }
+
+    /** Keeps the holds that the new server shows. Each other hold passes to a life that never has a heartbeat. */
+    private void keepShown(Life present, Map<String, Long> tokens) {
+        forgetRows();
+        givenUp.putAll(tokens);
+        Life left = new Life(present.id, present.server);
+        for (Tenure held : holdsOf(present)) {
+            Contest contest = held.contest();
+            if (rules.survivesMove(held.token(), tokens.get(contest.key))) {
+                givenUp.remove(contest.key);
+                contest.lastHolder = present.id;
+            } else {
+                contest.held = new Tenure(held.id(), held.claim(), contest, left, held.token(), held.previous());
+                holds.put(held.id(), contest.held);
+                present.holds--;
+                left.holds++;
+                actions.add(new Action.Lose(held.id(), Loss.REVOKED));
+            }
+        }
     }
 
     // The choice of the next request.
@@ -347,6 +414,9 @@ public final class TableProtocol {
     }
 
     private @Nullable Request next() {
+        if (life != null && life.isInterrupted && !(closing && rules.mayLeave(holds.size()))) {
+            return nextWhileInterrupted(life);
+        }
         if (textsFirst && life != null && !isBeatFirst(life)) {
             textsFirst = false;
             if (mailbox.hasUntried() && allows(Request.AboutTexts.class)) {
@@ -406,9 +476,7 @@ public final class TableProtocol {
         boolean due = now.at() >= beatAt || present.freed != present.freedTold;
         Request other = due && !(othersFirst && present.holds == 0) ? null : nextOther(present);
         othersFirst = false;
-        return other == null && due
-                ? new Request.Beat(present.id, present.server.incarnation(), present.lowestBeat, present.freed)
-                : other;
+        return other == null && due ? present.nextBeat(present.server) : other;
     }
 
     private @Nullable Request nextOther(Life present) {
@@ -445,7 +513,7 @@ public final class TableProtocol {
             return new Request.Settle(present.server.incarnation());
         }
         if (countDiffers && allows(Request.ReadOwn.class)) {
-            return new Request.ReadOwn(present.id);
+            return new Request.ReadOwn(present.id, present.server.incarnation());
         }
         if (now.at() >= countAt && allows(Request.Count.class)) {
             return new Request.Count(present.id);
@@ -489,12 +557,21 @@ public final class TableProtocol {
         SortedMap<String, Tokens> keys = new TreeMap<>();
         previousTokens.clear();
         setbacks.batch(Request.Take.class, due, now.at())
-                .forEach((key, seen) ->
-                        keys.put(key, new Tokens(seen, rules.nextToken(seen, now.wallMicros() / 1000))));
+                .forEach((key, seen) -> keys.put(key, new Tokens(seen, nextToken(present, key, seen))));
         keys.forEach((key, tokens) -> previousTokens.put(key, previousToken(present, contest(key), tokens.seen())));
         return keys.isEmpty()
                 ? null
                 : new Request.Take(present.id, present.server.incarnation(), present.lowestBeat, keys);
+    }
+
+    private long nextToken(Life present, String key, long seen) {
+        long clock = now.wallMicros() / 1000;
+        long sent = present.raisedTokens.getOrDefault(key, seen);
+        long token = rules.nextToken(present.hasMoved ? rules.lastTokenAfterMove(seen, sent) : seen, clock);
+        if (token > clock) {
+            present.raisedTokens.merge(key, token, Math::max);
+        }
+        return token;
     }
 
     // Replies.
@@ -518,6 +595,13 @@ public final class TableProtocol {
                 setbacks.failed(done.request, isRefused, now.at());
             }
             failed(done.request, reply);
+            if (life != null && life.move != null && isRefused && done.request instanceof Request.Look) {
+                endForLostRows(life); // for example, this server's first wait is too short for this node's lease
+            } else if (life != null
+                    && (life.isInterrupted
+                            || (life.holds > 0 && (!isRefused || done.request instanceof Request.Beat)))) {
+                interrupt(life);
+            }
             return;
         }
         if (isTrusted || done.request instanceof Request.Beat) {
@@ -629,7 +713,7 @@ public final class TableProtocol {
         } else if (request instanceof Request.Announce) {
             announced(); // without an announcement, others only wait longer
         }
-        if (life == null && isUnknown) {
+        if ((life == null || life.isInterrupted) && isUnknown) {
             List.copyOf(questions.keySet()).forEach(question -> answer(question, new Reply.None()));
         }
     }
@@ -658,6 +742,12 @@ public final class TableProtocol {
             if (!closing) {
                 life = new Life(newLifeId.get(), server);
             }
+        } else if (life.move != null) {
+            if (rules.isAnother(life.server, server)) {
+                life.move = new Move(server, false);
+            } else {
+                endForLostRows(life);
+            }
         } else if (!isSettled() && server.incarnation().equals(life.server.incarnation()) && mayTakeAtOnce(server)) {
             life.takesFrom = now.at();
             life.settles = false;
@@ -670,13 +760,18 @@ public final class TableProtocol {
                 pausedUntil = now.at() + rules.poll(); // the next life may fail in the same way
                 actions.add(new Action.Stray());
             }
-            endForLostRows(present);
+            missedRows(present);
             return;
         }
-        if (present.trust == null) {
+        Server target = present.move == null ? null : present.move.target();
+        if (target != null) {
+            present.arriveAt(target);
+        }
+        if (present.trust == null || (target != null && rules.waitsAfterMove())) {
             begin(present);
         }
-        present.lowestBeat++;
+        present.isInterrupted = false;
+        present.lowestBeat = beat.number();
         present.trust = rules.trustedFrom(sent, now);
         present.freedTold = beat.freed();
         beatAt = sent.at() + rules.lease().heartbeat();
@@ -692,6 +787,7 @@ public final class TableProtocol {
         present.takesFrom = now.at();
         if (!mayTakeAtOnce(present.server)) {
             present.takesFrom += rules.firstWait(present.server);
+            present.hasWaited = true;
             present.settles = !present.server.incarnationMayReturn();
             actions.add(new Action.Wait(present.takesFrom, present.server, doubted != null));
         }
@@ -703,7 +799,10 @@ public final class TableProtocol {
         over.forEach(each -> ours.add(each.id));
         if (life != null) {
             ours.add(life.id);
-            life.polled(rows);
+            Set<String> proven = life.polled(rows);
+            if (life.hasWaited) {
+                proven.forEach(this::findKeysAgain);
+            }
             for (NodeRow row : rows) {
                 if (row.life().equals(life.id)) {
                     life.lowestBeat = Math.max(life.lowestBeat, row.beat()); // heartbeats whose replies were lost
@@ -714,6 +813,16 @@ public final class TableProtocol {
                 rows.stream().filter(row -> !ours.contains(row.life())).toList();
         if (beats.read(others, sent, now)) {
             readFreeAt = now.at();
+        }
+    }
+
+    /** Until a life has moved, keys may name it whose release and later terms the server has lost. */
+    private void findKeysAgain(String holder) {
+        for (Contest contest : contests.values()) {
+            if (holder.equals(contest.lastHolder)) {
+                contest.lastHolder = null;
+                unknown.put(contest.key, contest.name);
+            }
         }
     }
 
@@ -811,9 +920,14 @@ public final class TableProtocol {
     /** Compares the holds with the table. A take whose reply was lost may have given this life keys that it does not know of. */
     private void compare(Life present, Map<String, Long> tokens) {
         countDiffers = false;
+        if (present.move != null) {
+            present.move = new Move(present.move.target(), true);
+            keepShown(present, tokens);
+            return;
+        }
         for (Tenure held : holds.values()) {
             if (held.life() == present && !Long.valueOf(held.token()).equals(tokens.get(held.contest().key))) {
-                endForLostRows(present); // somebody has changed the table
+                missedRows(present);
                 return;
             }
         }

@@ -18,9 +18,15 @@ public class TableRules {
     private static final int LARGEST_FIND = 1000;
 
     private final Lease lease;
+    private final boolean stopsOnOutage;
 
     public TableRules(Lease lease) {
+        this(lease, false);
+    }
+
+    public TableRules(Lease lease, boolean stopsOnOutage) {
         this.lease = lease;
+        this.stopsOnOutage = stopsOnOutage;
     }
 
     public final Lease lease() {
@@ -101,6 +107,36 @@ public class TableRules {
         return takesFrom;
     }
 
+    /** Rule 13: a life without holds has nothing to keep, so it ends instead. */
+    final boolean mayMove(int holds) {
+        return holds > 0 && !stopsOnOutage;
+    }
+
+    /** Rule 13: rows that the same incarnation has lost are protected by no first wait. */
+    boolean isAnother(Server before, Server present) {
+        return !before.incarnation().equals(present.incarnation());
+    }
+
+    /** Rule 13: a move adds no time to the lease. */
+    long leaseEndsInMove(long deadBy) {
+        return deadBy;
+    }
+
+    /** Rule 13: a hold goes on only if the new server shows its token under this life. */
+    boolean survivesMove(long token, @Nullable Long shown) {
+        return shown != null && shown == token;
+    }
+
+    /** Rule 13: the new server may have lost the takes of other nodes, whose children still run. */
+    boolean waitsAfterMove() {
+        return true;
+    }
+
+    /** Rule 13: a late release of a term that the server has lost must not match a new term of the same life. */
+    long lastTokenAfterMove(long seen, long sent) {
+        return Math.max(seen, sent);
+    }
+
     // Times that safety does not rest on.
 
     /** The time between two polls: a tenth of the lease, at most a second. */
@@ -127,6 +163,16 @@ public class TableRules {
     /** The pause after {@code failures} requests without a reply. */
     final long pause(int failures) {
         return failures <= 1 ? 0 : Math.min(poll(), (SECOND / 40) << Math.min(failures, 10));
+    }
+
+    /** The longest pause while holds are interrupted. An outage of 0.3 leases may leave only 0.1 leases until their stop. */
+    final long interruptedPause() {
+        return lease.nanos() / 50;
+    }
+
+    /** How long a log-in may hang while holds are interrupted, before another one begins beside it. */
+    public final long logInPatience() {
+        return lease.nanos() / 20;
     }
 
     /** The pause after {@code failures} refusals: from half a poll to a lease. */

@@ -90,10 +90,12 @@ public final class JdbcSession {
     private volatile @Nullable TablePlace place;
 
     private @Nullable TableLink link;
-    /** The trust in all holds of the latest life. */
-    private @Nullable Trust trust;
-
-    private String life = "";
+    /** The latest confirmed heartbeat. */
+    private Action.@Nullable Trust confirmed;
+    /** The trust in each hold that is neither lost nor released. A lost hold keeps its deadline although its life may go on. */
+    private final Map<Long, Trust> trusts = new HashMap<>();
+    /** Runs while the holds are interrupted. */
+    private Agenda.@Nullable Timer logInTimer;
     /** The longest lease that the tables allow, in nanoseconds; this node's own lease until the tables are read. */
     private volatile long longestLease;
 
@@ -135,10 +137,10 @@ public final class JdbcSession {
         this.protocol = new TableProtocol(
                 rules, () -> LifeId.random(identity.namespace()), listen.isOn() ? lifelines::announcement : null);
         this.claimants = new Claimants(
-                work::execute,
-                telling::execute,
-                claim -> handle(new Event.Withdraw(claim)),
-                (ending, hold) -> handle(new Event.Release(hold, ending.equals(Hold.NOT_STARTED))));
+                work::execute, telling::execute, claim -> handle(new Event.Withdraw(claim)), (ending, hold) -> {
+                    trusts.remove(hold);
+                    handle(new Event.Release(hold, ending.equals(Hold.NOT_STARTED)));
+                });
         on(new Event.Tick());
     }
 
@@ -263,6 +265,7 @@ public final class JdbcSession {
         for (Action action : protocol.on(event, Moment.now(time))) {
             carryOut(action);
         }
+        followInterruption();
         conditions.become(present(), telling::execute);
         if (timer != null) {
             timer.cancel();
@@ -275,6 +278,24 @@ public final class JdbcSession {
         if (wakeAt != Long.MAX_VALUE) {
             timer = work.at(wakeAt, () -> handle(new Event.Tick()));
         }
+    }
+
+    private void followInterruption() {
+        if (protocol.isInterrupted() && logInTimer == null) {
+            logInAgainSoon();
+            trusts.keySet().forEach(claimants::interrupted);
+        } else if (!protocol.isInterrupted() && logInTimer != null) {
+            logInTimer.cancel();
+            logInTimer = null;
+        }
+    }
+
+    /** A log-in that began during an outage may hang beyond its end. It is not given up, because it may only be slow. */
+    private void logInAgainSoon() {
+        logInTimer = work.at(time.nanos() + rules.logInPatience(), () -> {
+            logIns.beginAnother();
+            logInAgainSoon();
+        });
     }
 
     private void carryOut(Action action) {
@@ -294,10 +315,13 @@ public final class JdbcSession {
         } else if (action instanceof Action.Trust trusted) {
             trust(trusted);
         } else if (action instanceof Action.Grant grant) {
-            if (trust != null) {
+            if (confirmed != null) {
+                Trust trust = new Trust(confirmed.from(), rules.lease(), time);
+                trusts.put(grant.hold(), trust);
                 claimants.granted(grant.claim(), grant.hold(), grant.token(), grant.previous(), trust, time.nanos());
             }
         } else if (action instanceof Action.Lose lose) {
+            trusts.remove(lose.hold());
             claimants.lost(lose.hold(), lose.why());
         } else if (action instanceof Action.Watch watch) {
             lifelines.watch(watch.processes());
@@ -369,14 +393,14 @@ public final class JdbcSession {
     private void trust(Action.Trust trusted) {
         problem = protocol.hasSetbacks() ? problem : null;
         long now = time.nanos();
-        OptionalLong left = OptionalLong.empty();
-        if (trust != null && life.equals(trusted.life())) {
-            left = claimants.holdAny() ? OptionalLong.of(trust.deadBy() - now) : left;
+        OptionalLong left = trusts.values().stream()
+                .mapToLong(trust -> trust.deadBy() - now)
+                .findAny();
+        confirmed = trusted;
+        trusts.forEach((hold, trust) -> {
             trust.extend(trusted.from());
-        } else {
-            life = trusted.life();
-            trust = new Trust(trusted.from(), rules.lease(), time);
-        }
+            claimants.confirmed(hold);
+        });
         Check check = new Check(now - trusted.from().at(), left);
         telling.execute(() -> checks.tell(check));
     }
@@ -405,7 +429,10 @@ public final class JdbcSession {
         if (present == null) {
             return Condition.connecting();
         }
-        return Problems.isTemporary(present) ? Condition.connecting(present) : Condition.refused(present);
+        // A server may refuse writes for a moment during a failover.
+        return Problems.isTemporary(present) || protocol.isInterrupted()
+                ? Condition.connecting(present)
+                : Condition.refused(present);
     }
 
     private void disconnect() {

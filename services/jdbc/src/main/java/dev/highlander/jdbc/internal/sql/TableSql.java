@@ -38,8 +38,6 @@ public final class TableSql {
 
     static final String COUNT = "select count(*) from highlander_key where holder = ?";
 
-    static final String READ_OWN = "select key_id, token from highlander_key where holder = ?";
-
     static final String ASK = "select n.name, k.token from highlander_key k"
             + " join highlander_node n on n.run_id = k.holder where k.key_id = ?";
 
@@ -89,15 +87,25 @@ public final class TableSql {
         return "select settled, longest_lease_ms, " + incarnation + " from highlander_server where id = 1";
     }
 
-    /** Rules 2, 7 and 10. */
+    /** Rules 2, 7 and 10. A late heartbeat must not bring back an earlier beat. */
     Sql beat(Request.Beat beat) {
         return Sql.of(
-                "update highlander_node set beat = beat + 1, freed = ? where run_id = ? and beat >= ? and "
+                "update highlander_node set beat = ?, freed = ? where run_id = ? and beat between ? and ? and "
                         + incarnation + " = ?",
+                beat.number(),
                 beat.freed(),
                 beat.life(),
                 beat.lowestBeat(),
+                beat.number(),
                 beat.incarnation());
+    }
+
+    /** Rule 13. */
+    Sql readOwn(Request.ReadOwn own) {
+        return Sql.of(
+                "select key_id, token from highlander_key where holder = ? and " + incarnation + " = ?",
+                own.life(),
+                own.incarnation());
     }
 
     /** Rules 7 and 8. */

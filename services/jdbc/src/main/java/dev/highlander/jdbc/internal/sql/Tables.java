@@ -139,7 +139,7 @@ public final class Tables {
                     .query(Sql.of(TableSql.COUNT, count.life()), row -> new Reply.Rows(row.getLong(1)))
                     .get(0);
         } else if (request instanceof Request.ReadOwn own) {
-            return new Reply.Keys(statements.queryMap(Sql.of(TableSql.READ_OWN, own.life()), row -> row.getLong(2)));
+            return new Reply.Keys(statements.queryMap(sql.readOwn(own), row -> row.getLong(2)));
         } else if (request instanceof Request.Settle settle) {
             return rows(Sql.of(sql.settle(), settle.incarnation(), settle.incarnation()));
         } else if (request instanceof Request.Say say) {

@@ -82,7 +82,12 @@ final class ExploreImage extends Image {
                     "Grant.previous",
                     "Setbacks.rules",
                     "Life.lowestBeat",
-                    "Life.unproven", // this and the next five only decide about the previous token
+                    "Life.lastBeat",
+                    "Beat.number",
+                    "Life.raisedTokens", // this and the next only matter for tokens above the clock
+                    "Life.hasMoved",
+                    "Life.unproven", // this and the next six only decide about the previous token
+                    "Life.hasWaited",
                     "TableProtocol.textsFirst",
                     "TableProtocol.unused",
                     "TableProtocol.previousTokens",
@@ -113,9 +118,10 @@ final class ExploreImage extends Image {
             case "Setback.failures" -> write(Math.min((Integer) value, 2));
             case "TableProtocol.holds" -> any(((Map<?, ?>) value).values());
             case "Tenure.id", "Child.hold", "Grant.hold" -> write(holds.computeIfAbsent(value, hold -> holds.size()));
+            case "Child.lostWith" -> write(value == null ? 0 : 1);
             case "Child.life" -> {
                 any(value);
-                due(node.deadBy((String) value));
+                due(node.deadBy((ExploreNode.Child) owner));
             }
             default -> any(value);
         }

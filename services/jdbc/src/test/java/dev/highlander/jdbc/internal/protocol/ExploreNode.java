@@ -58,6 +58,8 @@ final class ExploreNode {
         boolean runs;
         boolean isReleased;
         boolean isTree;
+        /** The start of the last lease of a lost hold, or null. */
+        Moment lostWith;
 
         Child(long hold, String life, long token) {
             this.hold = hold;
@@ -129,7 +131,7 @@ final class ExploreNode {
             }
             case TIME_PASSES_AFTER_THE_DEATH -> {
                 at += step();
-                children.removeIf(child -> at >= deadBy(child.life));
+                children.removeIf(child -> at >= deadBy(child));
             }
             case TIME_PASSES -> {
                 at += step();
@@ -169,7 +171,7 @@ final class ExploreNode {
     /** Beats are only compared for being equal here, and no dump is restored. */
     private static Request withoutLowestBeat(Request request) {
         if (request instanceof Request.Beat beat) {
-            return new Request.Beat(beat.life(), beat.incarnation(), 0, beat.freed());
+            return new Request.Beat(beat.life(), beat.incarnation(), 0, Long.MAX_VALUE, beat.freed());
         }
         return request instanceof Request.Take take
                 ? new Request.Take(take.life(), take.incarnation(), 0, take.keys())
@@ -196,20 +198,24 @@ final class ExploreNode {
                 child.runs = children.removeIf(early -> early.hold < 0 && early.token == child.token);
                 child.isTree = isTree(grant.claim());
                 children.add(child);
+            } else if (action instanceof Action.Lose lose && mistakes.lostHoldKeepsItsDeadline()) {
+                children.stream()
+                        .filter(child -> child.hold == lose.hold())
+                        .forEach(child -> child.lostWith = trust.get(child.life));
             } else if (action instanceof Action.Watch watch) {
                 watched = watch.processes().stream().findFirst().orElse(null);
             }
         }
     }
 
-    /** The end of the lease that a child of that run has. */
-    long deadBy(String life) {
-        Moment from = trust.get(life);
+    /** The end of the lease of a child. */
+    long deadBy(Child child) {
+        Moment from = child.lostWith == null ? trust.get(child.life) : child.lostWith;
         return from == null ? 0 : from.deadBy(LEASE.nanos(), mistakes.countsWhatTheMachineSlept() ? leap : from.leap());
     }
 
     private void start(Child child) {
-        if (at >= deadBy(child.life) && mistakes.startsOnlyWhileTheLeaseLasts()) {
+        if (at >= deadBy(child) && mistakes.startsOnlyWhileTheLeaseLasts()) {
             stop(child);
             return;
         }
@@ -220,7 +226,7 @@ final class ExploreNode {
     /** Children are down when their lease ends, and not a moment sooner. */
     private void watch() {
         for (Child child : List.copyOf(children)) {
-            if (child.runs && (at >= deadBy(child.life) || child.isReleased)) {
+            if (child.runs && (at >= deadBy(child) || child.isReleased)) {
                 stop(child);
             }
         }

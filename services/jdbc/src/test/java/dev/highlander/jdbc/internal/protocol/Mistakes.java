@@ -119,4 +119,19 @@ class Mistakes {
     boolean certificateLeavesTheRun() {
         return true;
     }
+
+    /** Rule 13. */
+    boolean lostHoldKeepsItsDeadline() {
+        return true;
+    }
+
+    /** Rule 13. */
+    boolean readOfKeysNamesTheServer() {
+        return true;
+    }
+
+    /** Rule 13. */
+    boolean beatIsAboveAllThatWereSent() {
+        return true;
+    }
 }

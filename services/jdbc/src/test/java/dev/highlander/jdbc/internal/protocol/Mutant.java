@@ -220,6 +220,54 @@ enum Mutant {
         long takesFromAfterCertificate(long takesFrom, long now) {
             return takesFrom == Long.MAX_VALUE ? takesFrom : now;
         }
+    }),
+    RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW(1, lease -> new TableRules(lease) {
+        @Override
+        boolean survivesMove(long token, Long shown) {
+            return true;
+        }
+    }),
+    RULE_13_EXTENDS_A_LOST_HOLD(1, new Mistakes() {
+        @Override
+        boolean lostHoldKeepsItsDeadline() {
+            return false;
+        }
+    }),
+    RULE_13_READS_ITS_KEYS_ON_WHATEVER_SERVER_ANSWERS(1, new Mistakes() {
+        @Override
+        boolean readOfKeysNamesTheServer() {
+            return false;
+        }
+    }),
+    RULE_13_ADDS_ONE_TO_THE_BEAT(1, new Mistakes() {
+        @Override
+        boolean beatIsAboveAllThatWereSent() {
+            return false;
+        }
+    }),
+    RULE_13_HAS_NO_SECOND_WAIT(1, lease -> new TableRules(lease) {
+        @Override
+        boolean waitsAfterMove() {
+            return false;
+        }
+    }),
+    RULE_13_MOVES_AFTER_ITS_LEASE(1, lease -> new TableRules(lease) {
+        @Override
+        long leaseEndsInMove(long deadBy) {
+            return Long.MAX_VALUE;
+        }
+    }),
+    RULE_13_MOVES_ON_THE_SAME_SERVER(1, lease -> new TableRules(lease) {
+        @Override
+        boolean isAnother(Server before, Server present) {
+            return true;
+        }
+    }),
+    RULE_13_USES_A_TOKEN_AGAIN(1, lease -> new TableRules(lease) {
+        @Override
+        long lastTokenAfterMove(long seen, long sent) {
+            return seen;
+        }
     });
 
     final long seed;
@@ -230,12 +278,18 @@ enum Mutant {
     static Stream<Mutant> explored() {
         return Stream.concat(
                 EnumSet.range(RULE_1_INSERTS_AGAIN, RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK).stream(),
-                Stream.of(RULE_11_ANNOUNCES_A_TREE, RULE_11_TAKES_AN_EARLIER_ANNOUNCEMENT_FOR_THE_PRESENT_TERM));
+                Stream.of(
+                        RULE_11_ANNOUNCES_A_TREE,
+                        RULE_11_TAKES_AN_EARLIER_ANNOUNCEMENT_FOR_THE_PRESENT_TERM,
+                        RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW,
+                        RULE_13_EXTENDS_A_LOST_HOLD));
     }
 
-    /** Whether the mistake needs nodes that listen. */
+    /** Whether the mistake needs nodes that listen, or the raised tokens of their worlds. */
     boolean isAboutCertificates() {
-        return compareTo(RULE_11_ANNOUNCES_A_TREE) >= 0;
+        return EnumSet.range(RULE_11_ANNOUNCES_A_TREE, RULE_12_ENDS_THE_FIRST_WAIT)
+                        .contains(this)
+                || this == RULE_13_USES_A_TOKEN_AGAIN;
     }
 
     /** {@code seed} shows the mistake quickly, as long as the simulation stays as it is. */

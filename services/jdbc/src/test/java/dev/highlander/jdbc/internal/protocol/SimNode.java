@@ -4,6 +4,7 @@ import dev.highlander.lock.Loss;
 import dev.highlander.spi.Moment;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,7 @@ final class SimNode {
     private final Map<String, Moment> trust = new HashMap<>();
     private final Map<Long, Child> children = new HashMap<>();
     private final List<String> keys;
+    private final Set<String> terms = new HashSet<>();
     private long slept;
     private long frozenUntil;
     private boolean dead;
@@ -53,6 +55,8 @@ final class SimNode {
         boolean isOver;
         boolean isTree;
         boolean isUnguarded;
+        /** The start of the last lease of a lost hold, or null. */
+        Moment lostWith;
 
         Child(long hold, String key, String life, long token) {
             this.hold = hold;
@@ -87,6 +91,10 @@ final class SimNode {
 
     private String processes() {
         return kind == Kind.COMMANDS ? process + " " + process + guard : process;
+    }
+
+    boolean isInterrupted() {
+        return protocol.isInterrupted();
     }
 
     Set<String> watched() {
@@ -169,7 +177,7 @@ final class SimNode {
             // A command whose guard is killed too would run for ever, with or without certificates. That is not
             // covered.
             long outlivesUntil = child.isTree ? Long.MAX_VALUE : child.isUnguarded ? 0 : guardEnds;
-            long ends = child.runs ? Math.min(outlivesUntil, trueTime(deadBy(child.life))) : 0;
+            long ends = child.runs ? Math.min(outlivesUntil, trueTime(deadBy(child))) : 0;
             if (ends > world.now()) {
                 world.at(ends, () -> world.judge().stops(child, child.key, world.now()));
             } else if (child.runs) {
@@ -211,10 +219,21 @@ final class SimNode {
                                 (key, tokens) -> begin(new Child(-1 - tokens.next(), key, take.life(), tokens.next())));
             }
         } else if (action instanceof Action.Trust trusted) {
+            Moment before = trust.get(trusted.life());
+            if (before != null && now().at() >= before.deadBy(world.lease(), slept)) {
+                world.judge().violated("a lease is extended after its end");
+            }
+            if (children.values().stream()
+                    .anyMatch(child -> child.runs && deadBy(child) - now().at() <= world.lease() * 4 / 10)) {
+                world.mustStop(name);
+            }
             trust.put(trusted.life(), trusted.from());
             children.values().stream().filter(child -> child.runs).forEach(this::runs);
         } else if (action instanceof Action.Grant grant) {
             String key = keys.get((int) (grant.claim() - 1) % keys.size());
+            if (!terms.add(key + " " + grant.life() + " " + grant.token())) {
+                world.judge().violated("two terms have the same holder and token");
+            }
             grant.previous().ifPresent(previous -> world.judge().follows(key, grant.token(), previous));
             Child child = new Child(grant.hold(), key, grant.life(), grant.token());
             child.isTree = grant.claim() > keys.size();
@@ -225,22 +244,26 @@ final class SimNode {
             world.processes().certify(this);
         } else if (action instanceof Action.Nudge && kind != Kind.DOES_NOT_LISTEN) {
             world.processes().nudge(process);
-        } else if (action instanceof Action.Lose lose && world.chance(0.5)) {
+        } else if (action instanceof Action.Lose lose) {
+            world.mustStop(name);
             Child child = children.get(lose.hold());
-            if (child != null && lose.why() != Loss.DISCONNECTED) {
+            if (child != null && world.mistakes().lostHoldKeepsItsDeadline()) {
+                child.lostWith = trust.get(child.life);
+            }
+            if (world.chance(0.5) && child != null && lose.why() != Loss.DISCONNECTED) {
                 stop(child); // sooner than it has to
             }
         }
     }
 
-    private long deadBy(String life) {
-        Moment from = trust.get(life);
+    private long deadBy(Child child) {
+        Moment from = child.lostWith == null ? trust.get(child.life) : child.lostWith;
         long leap = world.mistakes().countsWhatTheMachineSlept() ? slept : from == null ? 0 : from.leap();
         return from == null ? 0 : from.deadBy(world.lease(), leap);
     }
 
     private void begin(Child child) {
-        boolean lasts = now().at() < deadBy(child.life);
+        boolean lasts = now().at() < deadBy(child);
         if (child.isOver || child.isUnguarded || (!lasts && world.mistakes().startsOnlyWhileTheLeaseLasts())) {
             stop(child);
             return;
@@ -258,14 +281,14 @@ final class SimNode {
     /** From now until its lease ends, or somebody stops it. */
     private void runs(Child child) {
         world.judge().runs(child, child.key, name);
-        world.at(trueTime(deadBy(child.life)), () -> awake(this::watch));
+        world.at(trueTime(deadBy(child)), () -> awake(this::watch));
     }
 
     /** Children are down when their lease ends, and not a moment sooner. */
     private void watch() {
         long at = now().at();
         for (Child child : new ArrayList<>(children.values())) {
-            if (child.runs && at >= deadBy(child.life)) {
+            if (child.runs && at >= deadBy(child)) {
                 stop(child);
             }
         }
@@ -290,7 +313,7 @@ final class SimNode {
     }
 
     private void runAgain(Child child) {
-        if (now().at() < deadBy(child.life)) {
+        if (now().at() < deadBy(child)) {
             Child again = new Child(-1 - child.hold, child.key, child.life, child.token);
             children.put(again.hold, again);
             again.runs = true;

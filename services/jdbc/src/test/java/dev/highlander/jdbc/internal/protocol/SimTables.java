@@ -31,6 +31,11 @@ final class SimTables {
     /** A failover loses none of these, so a text may outlive the term that it is about. */
     private final List<TextRow> texts = new ArrayList<>();
 
+    /** The beats that any server has ever shown, by life. */
+    private final Map<String, Set<Long>> beats = new HashMap<>();
+    /** The last rows of the server before the present one. */
+    private State former = state;
+
     private long firstToken;
     private int certified;
 
@@ -88,6 +93,7 @@ final class SimTables {
     /** Another server takes over, or the same one with an old copy of its disk. It lacks the commits of the last while. */
     void failOver(long now, long lost) {
         starts++;
+        former = state;
         while (history.size() > 1 && state.committed > now - lost) {
             state = history.removeLast();
         }
@@ -116,11 +122,16 @@ final class SimTables {
         } else if (request instanceof Request.Beat beat) {
             NodeRow row = state.nodes.get(beat.life());
             if (row == null
+                    || row.beat() > beat.number()
                     || (row.beat() < beat.lowestBeat() && rules.beatComparesTheOwnBeat())
                     || (rules.beatNamesTheServer() && !beat.incarnation().equals(incarnation()))) {
                 return new Reply.Rows(0);
             }
-            put(now, new NodeRow(row.life(), row.beat() + 1, beat.freed(), row.lease()));
+            long next = rules.beatIsAboveAllThatWereSent() || beat.lowestBeat() > 0 ? beat.number() : row.beat() + 1;
+            if (!beats.computeIfAbsent(row.life(), first -> new HashSet<>()).add(next)) {
+                judge.violated("a beat is written twice, so a watcher may fence a living node");
+            }
+            put(now, new NodeRow(row.life(), next, beat.freed(), row.lease()));
             return new Reply.Rows(1);
         } else if (request instanceof Request.Poll) {
             return new Reply.Nodes(state.nodes.values().stream().toList(), texts.size());
@@ -155,9 +166,12 @@ final class SimTables {
         } else if (request instanceof Request.Free free) {
             return free(now, free);
         } else if (request instanceof Request.Count count) {
-            return new Reply.Rows(own(count.life()).size());
+            return new Reply.Rows(own(state, count.life()).size());
         } else if (request instanceof Request.ReadOwn own) {
-            return new Reply.Keys(own(own.life()));
+            return new Reply.Keys(
+                    own.incarnation().equals(incarnation()) || !rules.readOfKeysNamesTheServer()
+                            ? own(state, own.life())
+                            : Map.of());
         } else if (request instanceof Request.Say say) {
             say.texts().forEach((number, text) -> texts.add(new TextRow(say.sender(), number, text)));
             return new Reply.Rows(say.texts().size());
@@ -173,6 +187,11 @@ final class SimTables {
             return new Reply.Rows(1);
         }
         return new Reply.Held(Optional.empty());
+    }
+
+    /** The former server confirms no write, but it may still answer a read. */
+    Reply readOnFormerServer(Request.ReadOwn own) {
+        return new Reply.Keys(rules.readOfKeysNamesTheServer() ? Map.of() : own(former, own.life()));
     }
 
     private Reply readTerms(Request.ReadTerms read) {
@@ -239,7 +258,7 @@ final class SimTables {
             }
         }
         if (!taken.isEmpty()) { // then the node reads which keys it has, and sees those of an earlier take too
-            own(take.life()).forEach((key, token) -> {
+            own(state, take.life()).forEach((key, token) -> {
                 if (take.keys().containsKey(key) && take.keys().get(key).next() == token) {
                     taken.put(key, token);
                 }
@@ -248,7 +267,7 @@ final class SimTables {
         return new Reply.Keys(taken);
     }
 
-    private Map<String, Long> own(String life) {
+    private static Map<String, Long> own(State state, String life) {
         Map<String, Long> own = new TreeMap<>();
         state.keys.forEach((key, row) -> {
             if (row.holder.equals(life)) {

@@ -52,6 +52,10 @@ final class SimWorld {
     private @Nullable SimNode cut;
 
     private double lossOfRequests;
+    /** The server refuses all connections until then. */
+    private long downUntil;
+
+    private boolean forbidsStops;
 
     private enum Slow {
         REQUESTS,
@@ -95,11 +99,45 @@ final class SimWorld {
             replaceAllNodes();
         } else if (chance(0.3)) {
             restoreADump();
+        } else if (chance(0.5)) {
+            haveShortOutages();
         }
         long since = now();
         passUntil(now() + 3 * L);
         expected.forEach(key -> judge.expectRunSince(key, since));
         return judge;
+    }
+
+    /** Two outages in a row that keep all rows. Each lasts for up to 0.3 leases by the fastest clock. */
+    private void haveShortOutages() {
+        forbidsStops = true;
+        for (int i = 0; i < 2; i++) {
+            downUntil = now() + (long) (random.nextDouble() * 0.3 / 1.1 * L);
+            if (chance(0.8) && (i == 0 || !returns)) {
+                passUntil(downUntil);
+                tables.failOver(now(), 0);
+            }
+            passUntil(downUntil + L / 3);
+        }
+        passUntil(now() + L);
+    }
+
+    /** A node has lost a hold, or has confirmed it only after the stop of a real child would have begun. */
+    void mustStop(String node) {
+        if (forbidsStops) {
+            judge.violated("a short outage stops a child of " + node);
+        }
+    }
+
+    /** Strikes a node in the middle of its move, or the server for a second time. */
+    private void disturbMove(SimNode node) {
+        if (chance(0.3)) {
+            kill(node);
+        } else if (chance(0.5)) {
+            node.freeze((long) (random.nextDouble() * 2 * L), false);
+        } else if (failsOver && !returns) {
+            failOver();
+        }
     }
 
     private void replaceAllNodes() {
@@ -171,10 +209,20 @@ final class SimWorld {
                     + " ms");
         } else if (failsOver && now() - lastFailover > (returns ? 2 * L : 0)) {
             failOver();
+        } else {
+            goDown();
         }
     }
 
+    private void goDown() {
+        downUntil = now() + (long) (random.nextDouble() * 0.8 * L);
+        trace(() -> "connections are reset and refused for " + (downUntil - now()) / MILLI + " ms");
+    }
+
     private void failOver() {
+        if (chance(0.3)) {
+            goDown();
+        }
         lastFailover = now();
         long lost = chance(0.3) ? 0 : (long) (random.nextDouble() * L);
         tables.failOver(now(), lost);
@@ -219,6 +267,8 @@ final class SimWorld {
             mayKillSoon(node);
         } else if (request instanceof Request.Announce && !calm && chance(0.1)) {
             at(now(), node::killGuard);
+        } else if (request instanceof Request.ReadOwn && node.isInterrupted() && !calm && chance(0.2)) {
+            at(now() + 3 * delay(), () -> disturbMove(node));
         }
         boolean isCut = isCut(node);
         if (isCut && chance(lossOfRequests)) {
@@ -245,7 +295,11 @@ final class SimWorld {
 
     /** {@code runs} are those that the statement saw at its begin. It has waited for row locks since {@code since}. */
     private void execute(SimNode node, Request request, Set<String> runs, long since, Consumer<Reply> answer) {
-        if (locks.blocks(request, now())) {
+        if (now() < downUntil) {
+            answer.accept(new Reply.None());
+        } else if (request instanceof Request.ReadOwn own && node.isInterrupted() && !calm && chance(0.1)) {
+            answer.accept(tables.readOnFormerServer(own));
+        } else if (locks.blocks(request, now())) {
             if (now() - since > L) {
                 judge.violated("a request that was given up still waits on the server: " + request);
             } else if (now() > since && mistakes.serverEndsAWaitForALock()) {

@@ -27,7 +27,7 @@ final class TableProtocolTest {
 
     private final SimTables tables = new SimTables(new Mistakes(), false, L, new SimJudge());
     private int runs;
-    private final TableProtocol protocol = new TableProtocol(new TableRules(Lease.DEFAULT), () -> "run-" + ++runs);
+    private TableProtocol protocol = new TableProtocol(new TableRules(Lease.DEFAULT), () -> "run-" + ++runs);
     private final List<Action> actions = new ArrayList<>();
     private final List<Request> requests = new ArrayList<>();
     private long now = SECOND;
@@ -219,7 +219,67 @@ final class TableProtocolTest {
     }
 
     @Test
-    void a_restart_of_the_server_takes_all_keys_and_they_come_back_after_the_wait() {
+    void a_failover_ends_only_the_term_whose_take_it_has_lost() {
+        on(new Event.Claim(1, "kept", "kept"));
+        awaitFirstGrants();
+        on(new Event.Claim(2, "lost", "lost"));
+
+        tables.failOver(now, L / 2);
+        pass(L / 5);
+        Action.Lose loss = new Action.Lose(all(Action.Grant.class).get(1).hold(), Loss.REVOKED);
+        assertThat(all(Action.Lose.class)).containsExactly(loss);
+        on(new Event.Release(loss.hold()));
+
+        pass(L);
+        assertThat(all(Action.Grant.class)).as("in the second wait").hasSize(2);
+        pass(L);
+        assertThat(all(Action.Grant.class)).hasSize(3);
+        assertThat(all(Action.Lose.class)).containsExactly(loss);
+    }
+
+    @Test
+    void a_holder_stops_at_once_if_the_new_server_refuses_it() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        failure = new Reply.Refused();
+        lost = request -> request instanceof Request.Look;
+
+        tables.failOver(now, 0);
+        pass(L / 5);
+
+        assertThat(all(Action.Lose.class)).extracting(Action.Lose::why).containsExactly(Loss.REVOKED);
+    }
+
+    @Test
+    void an_interrupted_holder_sends_only_heartbeats_and_fifty_in_a_lease() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        lost = request -> true;
+        pass(L / 5);
+        requests.clear();
+
+        on(new Event.Ask(new Request.Ask(1, "a")));
+        pass(L / 5);
+
+        assertThat(requests).hasSize(10).hasOnlyElementsOfType(Request.Beat.class);
+        assertThat(all(Action.Answer.class)).containsExactly(new Action.Answer(1, new Reply.None()));
+    }
+
+    @Test
+    void a_key_that_names_a_life_only_before_its_move_has_no_previous_term() {
+        otherTakes(List.of("a"));
+        tables.failOver(now, 0); // a release and later terms may be lost
+        on(new Event.Claim(1, "a", "a"));
+
+        other(new Request.Release("other", Map.of("a", 7L)));
+        passWhileOtherLives(20);
+
+        assertThat(previousTokens()).containsExactly(OptionalLong.empty());
+    }
+
+    @Test
+    void with_stop_on_outage_a_restart_takes_all_keys_and_they_come_back_after_the_wait() {
+        protocol = new TableProtocol(new TableRules(Lease.DEFAULT, true), () -> "run-" + ++runs);
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
 
@@ -269,7 +329,7 @@ final class TableProtocolTest {
 
     private void passWhileOtherLives(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            other(new Request.Beat("other", tables.incarnation(), 0, 0));
+            other(new Request.Beat("other", tables.incarnation(), 0, now, 0));
             pass(SECOND);
         }
     }

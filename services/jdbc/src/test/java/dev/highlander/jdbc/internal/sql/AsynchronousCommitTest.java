@@ -62,7 +62,7 @@ final class AsynchronousCommitTest {
             tables.execute(new Request.Enter("run"));
             tables.execute(new Request.Find(Map.of("key", "key")));
 
-            assertThat(tables.execute(new Request.Beat("run", incarnation, 0, 0)))
+            assertThat(tables.execute(new Request.Beat("run", incarnation, 0, 1, 0)))
                     .isEqualTo(new Reply.Rows(1));
             assertThat(tables.execute(new Request.Take("run", incarnation, 0, Map.of("key", new Tokens(0, 1)))))
                     .isEqualTo(new Reply.Keys(Map.of("key", 1L)));

@@ -112,13 +112,20 @@ public final class TablesTest {
             String next = enter(tables);
             String key = key(tables);
             tables.execute(take(dead, incarnation, key, 0, 1));
-            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0, 0)))
+            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0, 1, 0)))
                     .isEqualTo(new Reply.Rows(1));
+
+            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0, 0, 0)))
+                    .as("a late heartbeat")
+                    .isEqualTo(new Reply.Rows(0));
+            assertThat(tables.execute(new Request.ReadOwn(dead, incarnation)))
+                    .isEqualTo(new Reply.Keys(Map.of(key, 1L)));
+            assertThat(tables.execute(new Request.ReadOwn(dead, "another"))).isEqualTo(new Reply.Keys(Map.of()));
 
             assertThat(tables.execute(new Request.Fence(dead, 0))).isEqualTo(new Reply.Rows(0));
             assertThat(tables.execute(new Request.Fence(dead, 1))).isEqualTo(new Reply.Rows(1));
 
-            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0, 0)))
+            assertThat(tables.execute(new Request.Beat(dead, incarnation, 0, 1, 0)))
                     .isEqualTo(new Reply.Rows(0));
             assertThat(((Reply.Keys) tables.execute(new Request.Find(Map.of(key, "key")))).tokens())
                     .containsEntry(key, 1L);
@@ -186,7 +193,8 @@ public final class TablesTest {
             String run = enter(tables);
             String key = key(tables);
 
-            assertThat(tables.execute(new Request.Beat(run, "another", 0, 0))).isEqualTo(new Reply.Rows(0));
+            assertThat(tables.execute(new Request.Beat(run, "another", 0, 1, 0)))
+                    .isEqualTo(new Reply.Rows(0));
             assertThat(tables.execute(take(run, "another", key, 0, 1))).isEqualTo(new Reply.Keys(Map.of()));
         }
     }
@@ -200,7 +208,8 @@ public final class TablesTest {
             String run = enter(tables);
             Map<String, Tokens> key = Map.of(key(tables), new Tokens(0, 1));
 
-            assertThat(tables.execute(new Request.Beat(run, incarnation, 1, 0))).isEqualTo(new Reply.Rows(0));
+            assertThat(tables.execute(new Request.Beat(run, incarnation, 1, 2, 0)))
+                    .isEqualTo(new Reply.Rows(0));
             assertThat(tables.execute(new Request.Take(run, incarnation, 1, key)))
                     .isEqualTo(new Reply.Keys(Map.of()));
         }
