@@ -34,6 +34,19 @@ final class Comparison {
     /** The longest tick of ZooKeeper, which is that of its sample configuration. A session lasts 2 to 20 ticks. */
     private static final Duration TICK = Duration.ofSeconds(2);
 
+    /** The faults by their names on the command line. */
+    static final Map<String, Fault> FAULTS = Map.of(
+            "stop",
+            Fault.SIGTERM,
+            "kill",
+            Fault.SIGKILL,
+            "freeze",
+            Fault.FREEZE_NODE,
+            "cut",
+            Fault.SILENCE,
+            "restart",
+            Fault.RESTART_IMMEDIATE);
+
     private final List<Fault> kinds;
     private final Function<Rival, Duration> timeout;
 
@@ -50,7 +63,16 @@ final class Comparison {
 
     /** Only the faults whose cost depends on the timeout. */
     static Comparison atDefaults() {
-        return new Comparison(List.of(Fault.SIGKILL, Fault.FREEZE_NODE, Fault.SILENCE), Rival::defaultTimeout);
+        return new Comparison(
+                List.of(Fault.SIGKILL, Fault.FREEZE_NODE, Fault.SILENCE, Fault.RESTART_IMMEDIATE),
+                Rival::defaultTimeout);
+    }
+
+    /** Causes only the faults that {@code words} name, if they name any. */
+    Comparison withFaults(List<String> words) {
+        List<Fault> named =
+                words.stream().filter(FAULTS::containsKey).map(FAULTS::get).toList();
+        return named.isEmpty() ? this : new Comparison(named, timeout);
     }
 
     /** Each fault {@code rounds} times on each rival, in an order that {@code seed} shuffles. */
@@ -60,6 +82,9 @@ final class Comparison {
             System.err.println("highlander bench: " + rival);
             List<Fault> faults =
                     Fault.each(rounds, seed, kinds.stream().filter(rival::meets).toList());
+            if (faults.isEmpty()) {
+                continue;
+            }
             try (Site site = rival.server.start()) {
                 verdicts.put(rival, run(rival, faults, seed, site, logs.resolve(rival.name())));
             }

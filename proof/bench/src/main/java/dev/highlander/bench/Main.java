@@ -26,9 +26,10 @@ public final class Main {
             Up to five faults, each N times, 3 unless given; a round takes some ten minutes. Then it prints what the
             judge found in the logs of all processes: medians of times, and the longest time for which two worked at
             once ("for good": until one was killed, after 4 s). With words, only the rows whose title contains one of
-            them. Kubernetes needs kube-apiserver and etcd on the PATH, and Redis needs valkey-server.
+            them. The words stop, kill, freeze, cut and restart choose faults instead.
+            Kubernetes needs kube-apiserver and etcd on the PATH, and Redis needs valkey-server.
 
-            defaults: the same with each system's default timeout, and three faults. A round takes some 30 minutes.
+            defaults: the same with each system's default timeout, and four faults. A round takes some 35 minutes.
 
             ticks: counts the ticks of scheduled jobs that ran twice, were lost or came late, with Highlander, ShedLock and
             db-scheduler. Each fault strikes N times, 2 unless given, and takes a minute. The faults are deployment, kill,
@@ -87,14 +88,16 @@ public final class Main {
 
     private static void compare(Comparison comparison, int rounds, List<String> words)
             throws IOException, InterruptedException {
-        List<Rival> rivals = Rival.named(words);
+        List<Rival> rivals = Rival.named(words.stream()
+                .filter(word -> !Comparison.FAULTS.containsKey(word))
+                .toList());
         if (rivals.isEmpty()) {
             System.err.println("No row to measure has one of " + words + " in its title. Try Highlander or Redis.");
             System.exit(64);
         }
         Path logs = Files.createTempDirectory("highlander-bench-");
         long seed = System.nanoTime() & 0xffff;
-        Map<Rival, Verdict> verdicts = comparison.run(rivals, rounds, seed, logs);
+        Map<Rival, Verdict> verdicts = comparison.withFaults(words).run(rivals, rounds, seed, logs);
         System.out.println("\n" + rounds + " of each fault, seed " + seed + "; logs in " + logs + "\n");
         System.out.print(Table.of(verdicts));
     }

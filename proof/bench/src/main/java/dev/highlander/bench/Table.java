@@ -17,8 +17,8 @@ final class Table {
     static String of(Map<Rival, Verdict> verdicts) {
         StringBuilder text = new StringBuilder();
         text.append("| | stopped: nobody runs for | killed: next after | frozen: next after | and two for"
-                + " | cut off: next after | and two for | database restarted: two for |\n");
-        text.append("|---|---|---|---|---|---|---|---|\n");
+                + " | cut off: next after | and two for | database restarted: nobody runs for | and two for |\n");
+        text.append("|---|---|---|---|---|---|---|---|---|\n");
         verdicts.forEach((rival, verdict) -> text.append("| ")
                 .append(rival.title)
                 .append(" | ")
@@ -34,9 +34,16 @@ final class Table {
                 .append(" | ")
                 .append(overlap(verdict, Fault.SILENCE))
                 .append(" | ")
+                .append(cell(verdict, Fault.RESTART_IMMEDIATE, Table::idleOrZero))
+                .append(" | ")
                 .append(overlap(verdict, Fault.RESTART_IMMEDIATE))
                 .append(" |\n"));
         return text.toString();
+    }
+
+    /** A copy that goes on through the fault leaves no gap. */
+    private static OptionalLong idleOrZero(Takeover takeover) {
+        return OptionalLong.of(takeover.idle().orElse(0));
     }
 
     private static String cell(Verdict verdict, Fault fault, Function<Takeover, OptionalLong> which) {

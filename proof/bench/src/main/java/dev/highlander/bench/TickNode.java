@@ -42,8 +42,8 @@ public final class TickNode {
 
     /** The ways to run the jobs. */
     enum Contender {
-        RECORDS("**Highlander** with stored records"),
-        NO_RECORDS("**Highlander** without"),
+        RECORDS("**Highlander**"),
+        NO_RECORDS("**Highlander** without stored records"),
         SHEDLOCK("ShedLock"),
         DB_SCHEDULER("db-scheduler");
 
@@ -78,10 +78,8 @@ public final class TickNode {
     }
 
     private void highlander(boolean records) {
-        Highlander highlander = Highlander.connect(LockSettings.of(url)
-                .node(Node.named(name))
-                .lease(Lease.of(Duration.ofMillis(LEASE)))
-                .set("job-records", Boolean.toString(records)));
+        LockSettings settings = LockSettings.of(url).node(Node.named(name)).lease(Lease.of(Duration.ofMillis(LEASE)));
+        Highlander highlander = Highlander.connect(records ? settings : settings.set("job-records", "false"));
         IntStream.range(0, JOBS).forEach(job -> {
             // Highlander's cron has no seconds.
             Schedule schedule = Schedule.calendar(

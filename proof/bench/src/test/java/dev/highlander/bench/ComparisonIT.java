@@ -35,6 +35,6 @@ class ComparisonIT {
                 .allMatch(takeover -> takeover.took().isPresent()));
         assertThat(Arrays.stream(Table.of(verdicts).split("\n")))
                 .hasSize(2 + verdicts.size())
-                .allMatch(row -> row.chars().filter(c -> c == '|').count() == 9);
+                .allMatch(row -> row.chars().filter(c -> c == '|').count() == 10);
     }
 }

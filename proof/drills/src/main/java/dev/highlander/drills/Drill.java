@@ -263,7 +263,7 @@ public final class Drill {
     /** Such nodes may also ride out a fault, since the lock or the work does not notice it. */
     private void awaitTakeoverOrNone(long at) throws InterruptedException {
         // Counts from now, because the restart of a server may have used up the time since the fault.
-        long end = MachineClock.nanos() + 6 * cluster.lease().nanos();
+        long end = MachineClock.nanos() + Math.min(6 * cluster.lease().nanos(), TAKEOVER_LIMIT.toNanos() / 2);
         cluster.watch()
                 .await(
                         "somebody takes over, or nobody for long",
