@@ -75,6 +75,7 @@ final class CostTest {
             first.awaitAll(keys);
             try (JdbcLocks standby = open(url, "standby", new AtomicLong())) {
                 Holds second = new Holds(standby, keys);
+                awaitQuiet(standby, url);
                 long before = statements.get();
                 long from = System.nanoTime();
                 await().atMost(LIMIT).until(() -> statements.get() >= before + COUNTED);
@@ -94,6 +95,17 @@ final class CostTest {
                         .as("keys of the standby beside a live holder")
                         .isZero();
             }
+        }
+    }
+
+    /** A node names its application after the check that follows a claim. All nodes read that message until it is deleted. */
+    private static void awaitQuiet(JdbcLocks newcomer, String url) throws SQLException {
+        AtomicLong checks = new AtomicLong();
+        var unused = newcomer.listenToChecks(check -> checks.incrementAndGet());
+        await().atMost(LIMIT).until(() -> checks.get() >= 4);
+        try (Connection connection = DriverManager.getConnection(url);
+                PreparedStatement messages = connection.prepareStatement("select 1 from highlander_message")) {
+            await().atMost(LIMIT).until(() -> !messages.executeQuery().next());
         }
     }
 

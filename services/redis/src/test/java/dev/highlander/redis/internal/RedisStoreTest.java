@@ -138,6 +138,7 @@ class RedisStoreTest {
     void a_lost_connection_fails_its_request_without_a_replay_and_ends_the_view() throws Exception {
         RedisServer server = fixture.server();
         Store store = fixture.store(server.url());
+        assertThat(store.list(LOCKS)).isEmpty(); // or the hint of the first generation would make the view read again
         follow(store);
         assertThat(next(seen)).isEqualTo("all 0");
 

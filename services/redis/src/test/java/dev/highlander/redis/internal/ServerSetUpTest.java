@@ -230,7 +230,7 @@ class ServerSetUpTest {
 
     @Test
     void each_address_of_a_name_is_tried() throws Exception {
-        InetAddress[] addresses = {InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.1")};
+        InetAddress[] addresses = {InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress()};
         try (Link link =
                 new Link(new RedisUrl.Address("cache.test", fixture.server().port()), 0)) {
             link.reach(addresses, Duration.ofSeconds(20).toNanos());
