@@ -21,13 +21,13 @@ enum Mutant {
             return received;
         }
     }),
-    RULE_2_TAKES_ANY_REPLY_FOR_A_CONFIRMATION(2, lease -> new TableRules(lease) {
+    RULE_2_TAKES_ANY_REPLY_FOR_A_CONFIRMATION(3, lease -> new TableRules(lease) {
         @Override
         boolean isConfirmed(long rows) {
             return true;
         }
     }),
-    RULE_3_STARTS_WITHOUT_A_LOOK_AT_THE_LEASE(42, new Mistakes() {
+    RULE_3_STARTS_WITHOUT_A_LOOK_AT_THE_LEASE(63, new Mistakes() {
         @Override
         boolean startsOnlyWhileTheLeaseLasts() {
             return false;
@@ -57,13 +57,13 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_4_DOES_NOT_COMPARE_THE_TOKEN(8, new Mistakes() {
+    RULE_4_DOES_NOT_COMPARE_THE_TOKEN(9, new Mistakes() {
         @Override
         boolean takeComparesTheToken() {
             return false;
         }
     }),
-    RULE_4_ADDS_ONE_TO_THE_TOKEN(1, lease -> new TableRules(lease) {
+    RULE_4_ADDS_ONE_TO_THE_TOKEN(3, lease -> new TableRules(lease) {
         @Override
         long nextToken(long seen, long clockMillis) {
             return seen + 1;
@@ -81,19 +81,19 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_5_RELEASES_WITHOUT_THE_TOKEN(21, new Mistakes() {
+    RULE_5_RELEASES_WITHOUT_THE_TOKEN(44, new Mistakes() {
         @Override
         boolean releaseComparesTheToken() {
             return false;
         }
     }),
-    RULE_6_WAITS_ONE_LEASE_ONLY(20, lease -> new TableRules(lease) {
+    RULE_6_WAITS_ONE_LEASE_ONLY(24, lease -> new TableRules(lease) {
         @Override
         public long deadAfter(long itsLease) {
             return itsLease;
         }
     }),
-    RULE_6_COUNTS_FROM_THE_SENDING(198, lease -> new TableRules(lease) {
+    RULE_6_COUNTS_FROM_THE_SENDING(223, lease -> new TableRules(lease) {
         @Override
         long watchedFrom(Moment sent, Moment received) {
             return sent.at();
@@ -113,37 +113,37 @@ enum Mutant {
                     return false;
                 }
             }),
-    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(17, new Mistakes() {
+    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(15, new Mistakes() {
         @Override
         boolean beatNamesTheServer() {
             return false;
         }
     }),
-    RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS(2116, new Mistakes() {
+    RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS(1908, new Mistakes() {
         @Override
         boolean takeNamesTheServer() {
             return false;
         }
     }),
-    RULE_8_DOES_NOT_WAIT(2, lease -> new TableRules(lease) {
+    RULE_8_DOES_NOT_WAIT(4, lease -> new TableRules(lease) {
         @Override
         long firstWait(Server server) {
             return 0;
         }
     }),
-    RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST(53, new Mistakes() {
+    RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST(4, new Mistakes() {
         @Override
         boolean serverHasANewNameAfterEachStart() {
             return false;
         }
     }),
-    RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK(135, new Mistakes() {
+    RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK(259, new Mistakes() {
         @Override
         boolean knowsThatNamesComeBack() {
             return false;
         }
     }),
-    RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP(1, new Mistakes() {
+    RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP(10, new Mistakes() {
         @Override
         boolean statementCommitsByItself() {
             return false;
@@ -155,25 +155,25 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_10_TAKES_A_MISSING_ROW_FOR_PROOF(5, lease -> new TableRules(lease) {
+    RULE_10_TAKES_A_MISSING_ROW_FOR_PROOF(10, lease -> new TableRules(lease) {
         @Override
         boolean waitsAfterLostRows() {
             return false;
         }
     }),
-    RULE_10_BEATS_ON_AN_OLDER_ROW(3951, new Mistakes() {
+    RULE_10_BEATS_ON_AN_OLDER_ROW(40, new Mistakes() {
         @Override
         boolean beatComparesTheOwnBeat() {
             return false;
         }
     }),
-    RULE_10_TAKES_WITH_AN_OLDER_ROW(977, new Mistakes() {
+    RULE_10_TAKES_WITH_AN_OLDER_ROW(29, new Mistakes() {
         @Override
         boolean takeComparesTheOwnBeat() {
             return false;
         }
     }),
-    RULE_11_ANNOUNCES_A_TREE(3, new Mistakes() {
+    RULE_11_ANNOUNCES_A_TREE(6, new Mistakes() {
         @Override
         boolean announcesOnlyChildrenThatDie() {
             return false;
@@ -185,85 +185,85 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(25, lease -> new TableRules(lease) {
+    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(117, lease -> new TableRules(lease) {
         @Override
         boolean isStillTrue(String announced, String present) {
             return true;
         }
     }),
-    RULE_12_TAKES_ONE_CERTIFICATE_FOR_ALL_PROCESSES(3, new Mistakes() {
+    RULE_12_TAKES_ONE_CERTIFICATE_FOR_ALL_PROCESSES(18, new Mistakes() {
         @Override
         boolean needsTheCertificatesOfAllProcesses() {
             return false;
         }
     }),
-    RULE_12_FREES_WITHOUT_THE_HOLDER(143, new Mistakes() {
+    RULE_12_FREES_WITHOUT_THE_HOLDER(168, new Mistakes() {
         @Override
         boolean freeComparesTheHolder() {
             return false;
         }
     }),
-    RULE_12_FREES_WITHOUT_THE_TOKEN(413, new Mistakes() {
+    RULE_12_FREES_WITHOUT_THE_TOKEN(304, new Mistakes() {
         @Override
         boolean freeComparesTheToken() {
             return false;
         }
     }),
-    RULE_12_ENDS_THE_RUN(31, new Mistakes() {
+    RULE_12_ENDS_THE_RUN(14, new Mistakes() {
         @Override
         boolean certificateLeavesTheRun() {
             return false;
         }
     }),
-    RULE_12_ENDS_THE_FIRST_WAIT(634, lease -> new TableRules(lease) {
+    RULE_12_ENDS_THE_FIRST_WAIT(592, lease -> new TableRules(lease) {
         @Override
         long takesFromAfterCertificate(long takesFrom, long now) {
             return takesFrom == Long.MAX_VALUE ? takesFrom : now;
         }
     }),
-    RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW(1, lease -> new TableRules(lease) {
+    RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW(20, lease -> new TableRules(lease) {
         @Override
         boolean survivesMove(long token, Long shown) {
             return true;
         }
     }),
-    RULE_13_EXTENDS_A_LOST_HOLD(1, new Mistakes() {
+    RULE_13_EXTENDS_A_LOST_HOLD(28, new Mistakes() {
         @Override
         boolean lostHoldKeepsItsDeadline() {
             return false;
         }
     }),
-    RULE_13_READS_ITS_KEYS_ON_WHATEVER_SERVER_ANSWERS(1, new Mistakes() {
+    RULE_13_READS_ITS_KEYS_ON_WHATEVER_SERVER_ANSWERS(121, new Mistakes() {
         @Override
         boolean readOfKeysNamesTheServer() {
             return false;
         }
     }),
-    RULE_13_ADDS_ONE_TO_THE_BEAT(1, new Mistakes() {
+    RULE_13_ADDS_ONE_TO_THE_BEAT(2, new Mistakes() {
         @Override
         boolean beatIsAboveAllThatWereSent() {
             return false;
         }
     }),
-    RULE_13_HAS_NO_SECOND_WAIT(1, lease -> new TableRules(lease) {
+    RULE_13_HAS_NO_SECOND_WAIT(70, lease -> new TableRules(lease) {
         @Override
         boolean waitsAfterMove() {
             return false;
         }
     }),
-    RULE_13_MOVES_AFTER_ITS_LEASE(1, lease -> new TableRules(lease) {
+    RULE_13_MOVES_AFTER_ITS_LEASE(3, lease -> new TableRules(lease) {
         @Override
         long leaseEndsInMove(long deadBy) {
             return Long.MAX_VALUE;
         }
     }),
-    RULE_13_MOVES_ON_THE_SAME_SERVER(1, lease -> new TableRules(lease) {
+    RULE_13_MOVES_ON_THE_SAME_SERVER(40, lease -> new TableRules(lease) {
         @Override
         boolean isAnother(Server before, Server present) {
             return true;
         }
     }),
-    RULE_13_USES_A_TOKEN_AGAIN(1, lease -> new TableRules(lease) {
+    RULE_13_USES_A_TOKEN_AGAIN(98, lease -> new TableRules(lease) {
         @Override
         long lastTokenAfterMove(long seen, long sent) {
             return seen;

@@ -56,6 +56,7 @@ final class SimWorld {
     private long downUntil;
 
     private boolean forbidsStops;
+    private final List<String> needlessStops = new ArrayList<>();
 
     private enum Slow {
         REQUESTS,
@@ -125,8 +126,13 @@ final class SimWorld {
     /** A node has lost a hold, or has confirmed it only after the stop of a real child would have begun. */
     void mustStop(String node) {
         if (forbidsStops) {
-            judge.violated("a short outage stops a child of " + node);
+            needlessStops.add(node);
         }
+    }
+
+    /** The nodes whose children a short outage has stopped. No mutant counts as caught for that. */
+    List<String> needlessStops() {
+        return needlessStops;
     }
 
     /** Strikes a node in the middle of its move, or the server for a second time. */

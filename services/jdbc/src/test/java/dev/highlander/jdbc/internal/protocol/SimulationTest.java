@@ -33,6 +33,7 @@ final class SimulationTest {
                     .as("keys that nobody runs in the end, seed %s", seed)
                     .isEmpty();
             assertThat(judge.wrongPrevious()).as("seed %s", seed).isEmpty();
+            assertThat(world.needlessStops()).as("seed %s", seed).isEmpty();
             terms += judge.starts();
             named += judge.named();
         }
