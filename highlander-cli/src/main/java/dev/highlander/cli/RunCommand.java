@@ -180,7 +180,8 @@ final class RunCommand extends PlaceCommand {
         Run run = new Run(
                 locks,
                 wanted,
-                recorder.map(one -> one.around(start)).orElse(start),
+                recorder.map(one -> one.around(start, command::hasKilledBackground))
+                        .orElse(start),
                 new Run.Options(
                         child,
                         job,

@@ -52,9 +52,14 @@ public final class Host {
             JobDefinition job,
             List<String> prefix,
             List<String> relay,
+            Account user,
             Path directory,
             Map<String, String> variables,
             boolean isRoot) {
+        boolean changesUser() {
+            return !relay.isEmpty();
+        }
+
         /** Reads the file of variables anew, so that a changed secret needs no reload. */
         Map<String, String> present() throws IOException {
             Map<String, String> all = new HashMap<>(variables);
@@ -98,7 +103,7 @@ public final class Host {
             prefix.addAll(
                     List.of(tool("setpriv"), "--reuid", user.uid(), "--regid", user.gid(), "--init-groups", "--"));
         }
-        Setup setup = new Setup(job, prefix, relay, directory.toAbsolutePath(), variables(user), own.isRoot());
+        Setup setup = new Setup(job, prefix, relay, user, directory.toAbsolutePath(), variables(user), own.isRoot());
         String why = "its environment file can't be used";
         try {
             Map<String, String> variables = setup.present();

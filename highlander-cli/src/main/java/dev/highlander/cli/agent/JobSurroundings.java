@@ -3,9 +3,12 @@ package dev.highlander.cli.agent;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Surroundings;
 import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +23,7 @@ record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, L
         implements Surroundings {
     @Override
     public ProcessBuilder prepare(List<String> words) {
-        return StartScript.shell(setup.prefix(), words);
+        return StartScript.shell(setup, words);
     }
 
     @Override
@@ -34,7 +37,7 @@ record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, L
      */
     @Override
     public Process startLogged(ProcessBuilder script) throws IOException {
-        if (setup.relay().isEmpty()) {
+        if (!setup.changesUser()) {
             return script.start();
         }
         Process relay = StartScript.bare(setup.relay())
@@ -43,12 +46,44 @@ record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, L
                 .start();
         try {
             File pipe = new File("/proc/" + relay.pid() + "/fd/0");
+            giveToUser(pipe);
             return script.redirectOutput(Redirect.DISCARD)
                     .redirectError(Redirect.appendTo(pipe))
                     .start();
         } finally {
             relay.getOutputStream().close();
         }
+    }
+
+    /** Only the owner of a pipe can open it anew, as {@code > /dev/stderr} does. */
+    private void giveToUser(File pipe) {
+        try {
+            Files.setAttribute(
+                    pipe.toPath(),
+                    "unix:uid",
+                    Integer.parseUnsignedInt(setup.user().uid()));
+        } catch (IOException e) {
+            narrator.say("the job can't open /dev/stdout or /dev/stderr, because their owner can't be changed: " + e);
+        }
+    }
+
+    /** Java closes its end of the pipe when the command ends, so background work needs another one. */
+    @Override
+    public InputStream outputOf(Process command) {
+        File pipe = new File("/proc/" + command.pid() + "/fd/2"); // not 1, which the guard's wrapper redirects
+        if (setup.changesUser()) {
+            giveToUser(pipe);
+        }
+        if (setup.job().keepsBackground()) {
+            try {
+                InputStream lasting = new FileInputStream(pipe);
+                command.getInputStream().close();
+                return lasting;
+            } catch (IOException e) {
+                narrator.say("background work can't write to the output of this run: " + e.getMessage());
+            }
+        }
+        return command.getInputStream();
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Launch;
+import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.CutShortException;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;
@@ -24,10 +25,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** The task of a scheduled job: runs its command once, and returns only when all of the command's processes have ended. */
+/**
+ * The task of a scheduled job: runs its command once. It returns when all of the command's processes have ended, or with
+ * {@code background: keep} when it has handed the remaining ones to core.
+ */
 final class ScheduledCommand implements JobTask {
     private static final long OUTPUT_NANOS = 1_000_000_000L;
+    /** Background work may keep the output open, so there is no end to wait for. */
+    private static final long OPEN_OUTPUT_NANOS = 100_000_000L;
 
     private final JobDefinition job;
     private final GuardedCommand command;
@@ -35,6 +44,7 @@ final class ScheduledCommand implements JobTask {
     private final Lease lease;
     private final Narrator narrator;
     private final Listener listener;
+    private final AtomicInteger inBackground = new AtomicInteger();
     /** Wakes the thread of the present run. Each run has its own, so that no callbacks pile up. */
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
 
@@ -75,6 +85,10 @@ final class ScheduledCommand implements JobTask {
         wake.complete(null);
     }
 
+    boolean hasBackground() {
+        return inBackground.get() > 0;
+    }
+
     @Override
     public void run(Run run) throws Exception {
         boolean succeeded = false;
@@ -93,9 +107,10 @@ final class ScheduledCommand implements JobTask {
         wake = woken;
         command.whenUnguarded(() -> woken.complete(null));
         long beganNanos = System.nanoTime();
-        Child child = start(run);
+        CompletableFuture<Exit> detached = new CompletableFuture<>();
+        Child child = start(run, job.keepsBackground() ? detached::complete : null);
         CompletableFuture<Exit> ended = child.ended().toCompletableFuture();
-        var unused = ended.whenComplete((exit, thrown) -> woken.complete(null));
+        var unused = CompletableFuture.anyOf(ended, detached).whenComplete((exit, thrown) -> woken.complete(null));
         try {
             if (!agentEnds) {
                 woken.get();
@@ -103,11 +118,22 @@ final class ScheduledCommand implements JobTask {
         } catch (InterruptedException e) {
             // Core asks for the stop, and records its reason: the time limit, or a lost key.
         }
-        if (!ended.isDone()) {
-            stop(child, ended, run.term());
+        Exit exit = detached.getNow(null);
+        if (exit != null) {
+            ((CommandRun) run).leaveInBackground(child);
+            inBackground.incrementAndGet();
+            child.ended().thenRun(inBackground::decrementAndGet);
+            launch.drain(OPEN_OUTPUT_NANOS);
+        } else {
+            if (!ended.isDone()) {
+                stop(child, ended, run.term());
+            }
+            exit = ended.join();
+            if (command.hasKilledBackground()) {
+                ((CommandRun) run).noteKilledBackground();
+            }
+            launch.drain(OUTPUT_NANOS);
         }
-        Exit exit = ended.join();
-        launch.drain(OUTPUT_NANOS);
         Duration took = Duration.ofNanos(System.nanoTime() - beganNanos).truncatedTo(ChronoUnit.MILLIS);
         int status = exit.status().orElse(ExitStatus.INTERNAL);
         String after = " after " + DurationText.of(took);
@@ -125,13 +151,15 @@ final class ScheduledCommand implements JobTask {
         }
     }
 
-    private Child start(Run run) throws IOException, InterruptedException {
+    private Child start(Run run, @Nullable Consumer<Exit> whenDetached) throws IOException, InterruptedException {
         String tick = run.tick().truncatedTo(ChronoUnit.SECONDS).toString();
         narrator.mention("running " + launch.program() + (run.isByHand() ? " by hand" : " for " + tick)
                 + (run.attempt() > 1 ? ", try " + run.attempt() : ""));
         try {
             return command.start(
-                    run.term(), Map.of("HIGHLANDER_TICK", tick, "HIGHLANDER_ATTEMPT", Integer.toString(run.attempt())));
+                    run.term(),
+                    Map.of("HIGHLANDER_TICK", tick, "HIGHLANDER_ATTEMPT", Integer.toString(run.attempt())),
+                    whenDetached);
         } catch (IOException e) {
             narrator.say("ERROR", launch.program() + " could not be started: " + e.getMessage(), Map.of());
             throw e;

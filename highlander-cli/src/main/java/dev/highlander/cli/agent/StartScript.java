@@ -22,6 +22,9 @@ final class StartScript implements Surroundings.Handover {
     /** The environment before the change of user. Bash makes these two read-only unless it inherits them, and jobs may set them. */
     private static final Map<String, String> FIXED = Map.of("UID", "", "EUID", "");
 
+    /** Waits for the script's first line, which is empty. Until then, the job's user can't replace the process's descriptors. */
+    private static final List<String> GATE = List.of("/bin/sh", "-c", "read -r _ && exec \"$@\"", "sh");
+
     private final Path directory;
     private final Map<String, String> variables;
 
@@ -30,9 +33,10 @@ final class StartScript implements Surroundings.Handover {
         this.variables = variables;
     }
 
-    /** Prepares the shell that waits for the script. {@code prefix} changes the user. */
-    static ProcessBuilder shell(List<String> prefix, List<String> words) {
-        List<String> all = new ArrayList<>(prefix);
+    /** Prepares the shell that waits for the script. */
+    static ProcessBuilder shell(Host.Setup setup, List<String> words) {
+        List<String> all = new ArrayList<>(setup.changesUser() ? GATE : List.of());
+        all.addAll(setup.prefix());
         all.addAll(List.of("/bin/sh", "-s", "--"));
         all.addAll(words);
         return bare(all).inheritIO().redirectInput(Redirect.PIPE);
@@ -55,7 +59,7 @@ final class StartScript implements Surroundings.Handover {
 
     /** The braces make the shell read the whole script first, so it runs nothing if the script is cut short. */
     private String text(Map<String, String> given) {
-        StringBuilder text = new StringBuilder("{ unset UID EUID\n");
+        StringBuilder text = new StringBuilder("\n{ unset UID EUID\n");
         variables.forEach((name, value) -> {
             if (FIXED.containsKey(name) || !given.containsKey(name)) {
                 // Without "command", a name that the shell reserves would end it.

@@ -50,7 +50,7 @@ final class Deadline {
         if (left.compareTo(FOR_EVER) > 0) {
             if (toldCentis != Long.MIN_VALUE && !hasPassed(nowCentis)) { // the last command of an agent has ended
                 toldCentis = Long.MIN_VALUE;
-                guard.order("until " + (nowCentis + FOR_EVER.multipliedBy(100).toMillis() / 10));
+                guard.order("idle");
             }
             return LONGEST;
         }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A running command, with all processes that it has started. It has ended when none of them is left. */
 final class GuardedChild implements Child, SignalForwarder.Target {
@@ -28,6 +29,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final long POLL_NANOS = 10_000_000L;
+    private static final long BACKGROUND_POLL_NANOS = 200_000_000L;
 
     private final ProcessTree tree;
     private final Guard guard;
@@ -44,11 +46,15 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private final CompletableFuture<String> failure = new CompletableFuture<>();
 
     private volatile boolean killed;
+    private volatile boolean hasKilledBackground;
     private volatile long killBy = Long.MAX_VALUE;
     /** Whether the key was lost during the stop, which shortens the grace. */
     private volatile boolean cutShort;
 
-    /** @param news receives a message for the user that says why a process was killed */
+    /**
+     * @param news receives a message for the user that says why a process was killed
+     * @param whenDetached gets the command's exit if its background work goes on; null to stop that work
+     */
     GuardedChild(
             ProcessTree tree,
             Guard guard,
@@ -56,7 +62,8 @@ final class GuardedChild implements Child, SignalForwarder.Target {
             Duration grace,
             OnLoss onLoss,
             Alarm alarm,
-            Consumer<String> news) {
+            Consumer<String> news,
+            @Nullable Consumer<Exit> whenDetached) {
         this.tree = tree;
         this.guard = guard;
         this.deadline = deadline;
@@ -66,7 +73,8 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         this.news = news;
         var unused = failure.thenAccept(this::raise);
         guard.failed().thenAccept(failure::complete);
-        thread("rest", this::awaitRest); // start now: when the command ends, no thread may be available
+        // Start now: when the command ends, no thread may be available.
+        thread("rest", () -> awaitRest(whenDetached));
         if (!guard.isShared()) {
             thread("deadline", this::tellDeadlines);
         }
@@ -123,20 +131,18 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         }
     }
 
-    /** Waits for the command, then stops the processes that it has left behind, and kills them after the grace. */
-    private void awaitRest() {
+    /** Waits for the command, then for the processes that it has left behind. They are killed a grace after their stop. */
+    private void awaitRest(@Nullable Consumer<Exit> whenDetached) {
         awaitCommand();
         guard.order("ended");
         boolean asked = stopping.isDone();
         if (!asked && !tree.isGone()) {
-            Set<ProcessHandle> left = tree.rest();
-            if (!left.isEmpty()) {
-                LOG.log(Level.INFO, "{0} has ended and left processes behind: {1}", tree.name(), pids(left));
-                news.accept(tree.name() + " ended and left "
-                        + (left.size() == 1 ? "a process" : left.size() + " processes")
-                        + " in the background, which highlander stops now. Run " + tree.name() + " in the foreground.");
+            if (whenDetached == null || failure.isDone()) {
+                stopBackground();
+            } else {
+                whenDetached.accept(outcome(tree.process().exitValue()));
+                awaitBackground();
             }
-            tree.ask(ProcessHandle::destroy);
         }
         long killAtNanos = System.nanoTime() + graceNanos;
         while (!tree.isGone()) {
@@ -154,6 +160,31 @@ final class GuardedChild implements Child, SignalForwarder.Target {
             var unused = stopping.thenRun(() -> ended.complete(Exit.stopped().withStatus(status)));
         } else {
             ended.complete(outcome(status));
+        }
+    }
+
+    private void stopBackground() {
+        Set<ProcessHandle> left = tree.rest();
+        if (!left.isEmpty()) {
+            hasKilledBackground = true;
+            LOG.log(Level.INFO, "{0} has ended and left processes behind: {1}", tree.name(), pids(left));
+            news.accept(tree.name() + " ended and left "
+                    + (left.size() == 1 ? "a process" : left.size() + " processes")
+                    + " in the background, which highlander stops now. Run " + tree.name() + " in the foreground.");
+        }
+        tree.ask(ProcessHandle::destroy);
+    }
+
+    /** Returns when the background work has ended, or has to end. */
+    private void awaitBackground() {
+        Thread waiter = Thread.currentThread();
+        CompletableFuture<?> mustEnd = CompletableFuture.anyOf(stopping, failure);
+        var unused = mustEnd.thenRun(() -> LockSupport.unpark(waiter));
+        while (!mustEnd.isDone() && !tree.isGone()) {
+            LockSupport.parkNanos(BACKGROUND_POLL_NANOS);
+        }
+        if (mustEnd.isDone()) {
+            news.accept("stopping the background work of " + tree.name() + ", because this node gives up the key");
         }
     }
 
@@ -267,6 +298,10 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     @Override
     public void kill() {
         killNow();
+    }
+
+    boolean hasKilledBackground() {
+        return hasKilledBackground;
     }
 
     boolean isGone() {

@@ -11,6 +11,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.Exit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,8 @@ public final class GuardedCommand implements TermStart {
     private static final long POLL_NANOS = 10_000_000L;
     /** How long an earlier holder's guard gets to kill its command. It normally needs a fraction of this. */
     private static final long PATIENCE_NANOS = 500_000_000L;
+    /** Tells the cookies of this process from those of an earlier holder. */
+    private static final String OWN = "-" + UUID.randomUUID().toString().substring(0, 8) + "-";
 
     private final Task task;
     private final OnLoss onLoss;
@@ -83,17 +86,30 @@ public final class GuardedCommand implements TermStart {
         }
     }
 
-    @Override
-    public Child start(Term term) throws IOException, InterruptedException {
-        return start(term, Map.of());
+    /** Whether the latest command has ended by itself and left processes behind, which were then stopped. */
+    public boolean hasKilledBackground() {
+        synchronized (launch) {
+            return latest != null && latest.hasKilledBackground();
+        }
     }
 
-    /** Starts the command with further variables. Synchronized, because its starts never overlap. */
-    public synchronized Child start(Term term, Map<String, String> variables) throws IOException, InterruptedException {
+    @Override
+    public Child start(Term term) throws IOException, InterruptedException {
+        return start(term, Map.of(), null);
+    }
+
+    /**
+     * Starts the command with further variables. Synchronized, because its starts never overlap.
+     *
+     * @param whenDetached gets the command's exit if it leaves processes in the background, which then go on until the child is
+     *     stopped; null to stop them at once
+     */
+    public synchronized Child start(Term term, Map<String, String> variables, @Nullable Consumer<Exit> whenDetached)
+            throws IOException, InterruptedException {
         if (task.sameMachine) {
             awaitEarlier();
         }
-        String cookie = scope + "-" + UUID.randomUUID();
+        String cookie = scope + OWN + UUID.randomUUID();
         ProcessBuilder builder = task.launch.prepare();
         Guard guard = guards.next();
         if (guard.isUnheardOf()) {
@@ -115,7 +131,7 @@ public final class GuardedCommand implements TermStart {
         given.put("HIGHLANDER_NODE", term.node());
         given.merge(MarkedProcesses.VARIABLE, cookie, (outer, own) -> outer + "," + own);
         synchronized (launch) {
-            GuardedChild child = launch(builder, cookie, guard, enclosure, deadline);
+            GuardedChild child = launch(builder, cookie, guard, enclosure, deadline, whenDetached);
             latest = child;
             return child;
         }
@@ -142,7 +158,12 @@ public final class GuardedCommand implements TermStart {
     }
 
     private GuardedChild launch(
-            ProcessBuilder builder, String cookie, Guard guard, Enclosure enclosure, Deadline deadline)
+            ProcessBuilder builder,
+            String cookie,
+            Guard guard,
+            Enclosure enclosure,
+            Deadline deadline,
+            @Nullable Consumer<Exit> whenDetached)
             throws IOException, InterruptedException {
         Process process;
         try {
@@ -165,18 +186,24 @@ public final class GuardedCommand implements TermStart {
         try {
             task.launch.started(process, builder.environment());
             ProcessTree tree = new ProcessTree(task.launch.program(), process, cookie, enclosure);
-            return new GuardedChild(tree, guard, deadline, task.grace, onLoss, this::guardFailed, news);
+            return new GuardedChild(tree, guard, deadline, task.grace, onLoss, this::guardFailed, news, whenDetached);
         } catch (Throwable t) { // no thread is available, so nothing would stop the command later
             guard.strike();
             throw t;
         }
     }
 
+    /** A run of this process has ended with all its processes, or its background work may go on. */
+    private boolean isOfEarlierHolder(String cookies) {
+        return cookies.contains(scope + "-") && !cookies.contains(scope + OWN);
+    }
+
     private void awaitEarlier() throws IOException, InterruptedException {
         long patience = System.nanoTime() + PATIENCE_NANOS;
         boolean told = false;
         while (true) {
-            List<ProcessHandle> carriers = MarkedProcesses.canBeFound() ? MarkedProcesses.of(scope + "-") : List.of();
+            List<ProcessHandle> carriers =
+                    MarkedProcesses.canBeFound() ? MarkedProcesses.withCookies(this::isOfEarlierHolder) : List.of();
             List<? extends Enclosure> enclosures = guards.enclosures().left(scope + "-");
             enclosures.stream().filter(Enclosure::isEmpty).forEach(Enclosure::close);
             if (carriers.isEmpty() && enclosures.stream().allMatch(Enclosure::isEmpty)) {

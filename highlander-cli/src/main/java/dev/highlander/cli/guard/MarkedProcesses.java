@@ -45,7 +45,11 @@ final class MarkedProcesses {
      * also has no environment during an {@code exec}, so callers must repeat an empty search.
      */
     static List<ProcessHandle> of(String word) throws IOException {
-        return find(process -> cookiesOf(process).contains(word));
+        return withCookies(cookies -> cookies.contains(word));
+    }
+
+    static List<ProcessHandle> withCookies(Predicate<String> wanted) throws IOException {
+        return find(process -> wanted.test(cookiesOf(process)));
     }
 
     /** The processes whose mark (see {@link PortableEnclosures}) begins with {@code mark}. Zombies keep their mark. */

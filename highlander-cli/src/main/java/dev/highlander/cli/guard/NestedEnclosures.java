@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,6 @@ final class NestedEnclosures {
 
     private final List<String> prlimit;
     private final SharedScan scan;
-    private final AtomicInteger started = new AtomicInteger();
     /** A fork stalls all threads of this process for a moment. Hundreds at once would delay the heartbeat. */
     private final Lock starts = new ReentrantLock(true);
 
@@ -46,9 +44,10 @@ final class NestedEnclosures {
         return cookie + all.order().map(order -> "\n" + order).orElse("");
     }
 
-    Nested enclose(String ownCookie) throws IOException {
-        String digits = Integer.toString(OWN_DIGITS + Math.floorMod(started.incrementAndGet(), OWN_DIGITS));
+    Nested enclose(String ownCookie, long run) throws IOException {
+        String digits = Integer.toString(OWN_DIGITS + Math.floorMod(run, OWN_DIGITS));
         return new Nested(
+                run,
                 ownCookie,
                 group == null ? null : new ControlGroups(group.directory()).enclose(ownCookie),
                 mark.isEmpty() ? "" : mark + digits.substring(1));
@@ -62,11 +61,13 @@ final class NestedEnclosures {
 
     /** The enclosure of one command. */
     final class Nested implements Enclosure {
+        private final long run;
         private final String ownCookie;
         private final @Nullable ControlGroup ownGroup;
         private final String ownMark;
 
-        private Nested(String ownCookie, @Nullable ControlGroup ownGroup, String ownMark) {
+        private Nested(long run, String ownCookie, @Nullable ControlGroup ownGroup, String ownMark) {
+            this.run = run;
             this.ownCookie = ownCookie;
             this.ownGroup = ownGroup;
             this.ownMark = ownMark;
@@ -82,7 +83,8 @@ final class NestedEnclosures {
                 words.addAll(List.of("--locks=" + ownMark + ":", "--"));
             }
             words.addAll(command.command());
-            command.environment().merge(MarkedProcesses.VARIABLE, cookie, (own, all) -> own + "," + all);
+            command.environment()
+                    .merge(MarkedProcesses.VARIABLE, cookie + OpenRuns.suffix(run), (own, all) -> own + "," + all);
             try {
                 starts.lockInterruptibly();
             } catch (InterruptedException e) {

@@ -22,6 +22,7 @@ final class SharedGuard {
     private final Guard guard;
     private final NestedEnclosures enclosures;
     private final Deadline deadline;
+    private final OpenRuns runs;
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
@@ -32,10 +33,17 @@ final class SharedGuard {
         this.guard = guard;
         this.enclosures = enclosures;
         this.deadline = new Deadline(this::remaining, margin, guard);
+        this.runs = new OpenRuns(guard);
         guard.order(enclosures.orders());
         guard.order("starting"); // a start may be under way at any moment
         guard.failed().thenAccept(this::fail);
-        Time.system().fork("highlander-deadline", () -> deadline.tellUntil(() -> isClosed, this::failIfLate));
+        Time.system()
+                .fork(
+                        "highlander-deadline",
+                        () -> deadline.tellUntil(() -> isClosed, () -> {
+                            failIfLate();
+                            runs.tellEnds();
+                        }));
     }
 
     private Duration remaining() {
@@ -82,6 +90,7 @@ final class SharedGuard {
     }
 
     private final class Share implements Guard {
+        private final long run = runs.begin();
         private final CompletableFuture<String> failed = new CompletableFuture<>();
         private volatile NestedEnclosures.@Nullable Nested enclosure;
 
@@ -120,7 +129,7 @@ final class SharedGuard {
 
         @Override
         public Enclosure enclose(Enclosures kind, String cookie) throws IOException {
-            NestedEnclosures.Nested made = enclosures.enclose(cookie);
+            NestedEnclosures.Nested made = enclosures.enclose(cookie, run);
             enclosure = made;
             return made;
         }
@@ -139,6 +148,7 @@ final class SharedGuard {
 
         @Override
         public void done() {
+            runs.end(run);
             synchronized (SharedGuard.this) {
                 shares.remove(this);
                 if (hasFailed) {

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param child the options that it shares with {@code highlander run}
  * @param killsOnLoss whether a lost key kills the command at once
  * @param keepsOutput whether the end of its output is kept for {@code highlander logs}
+ * @param keepsBackground whether the processes that a run leaves behind go on
  * @param isUndeclaredDaemon whether it has neither a schedule nor a {@code restart} of its own, and so may have lost a line
  * @param sameMachine the key that an agent must hold before it claims the job's own
  * @param timing empty for a daemon
@@ -41,6 +42,7 @@ public record JobDefinition(
         List<String> preferredNodes,
         List<String> avoidedNodes,
         boolean keepsOutput,
+        boolean keepsBackground,
         boolean isEnabled,
         boolean isUndeclaredDaemon,
         Optional<Key> sameMachine,

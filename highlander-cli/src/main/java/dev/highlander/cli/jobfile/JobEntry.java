@@ -78,6 +78,7 @@ final class JobEntry {
                 .map(schedule -> timing(schedule, zone));
         // Only a name that is present is hashed, so that a job without one keeps the hash that 0.3.0 gives it.
         var sameMachine = get(Setting.SAME_MACHINE).map(this::hashed);
+        boolean keepsBackground = get(Setting.BACKGROUND).orElse(false) && hashed(true);
         return new JobDefinition(
                 key,
                 name.line(),
@@ -93,6 +94,7 @@ final class JobEntry {
                 preferred,
                 avoided,
                 keepsOutput,
+                keepsBackground,
                 get(Setting.ENABLED).orElse(true),
                 !isScheduled && own.get(Setting.RESTART).isEmpty() && !own.isWrong(Setting.RESTART),
                 sameMachine,

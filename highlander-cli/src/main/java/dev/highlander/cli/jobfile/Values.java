@@ -243,6 +243,13 @@ final class Values {
         return key.normal();
     }
 
+    static boolean keepsBackground(String text) {
+        if (!text.matches("(?i)keep|stop")) {
+            throw Durations.refusal(text, "is unknown. Write keep or stop.");
+        }
+        return text.equalsIgnoreCase("keep");
+    }
+
     static ZoneId zone(String text) {
         try {
             return ZoneId.of(text);

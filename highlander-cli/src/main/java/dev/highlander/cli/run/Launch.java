@@ -81,7 +81,7 @@ public final class Launch {
     public void started(Process process, Map<String, String> given) throws IOException {
         environment = Map.copyOf(given);
         if (isTapped()) {
-            OutputTap started = new OutputTap(process.getInputStream(), surroundings.output(given), lineAwaited);
+            OutputTap started = new OutputTap(surroundings.outputOf(process), surroundings.output(given), lineAwaited);
             tap = started;
             started.start(program());
         }

@@ -6,6 +6,7 @@ import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.TimedChild.TimedOutException;
+import dev.highlander.internal.job.record.BackgroundWork;
 import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.singleton.Endings;
 import dev.highlander.internal.singleton.SingletonRunner;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,10 +69,10 @@ public final class RunRecorder {
     }
 
     /** Wraps {@code start} so that the run is recorded, or is skipped for {@code --once-per}. */
-    public TermStart around(TermStart start) {
+    public TermStart around(TermStart start, BooleanSupplier hasKilledBackground) {
         return term -> {
             if (!job.isGiven()) {
-                return new FollowedChild(start.start(term), new Recorded(term));
+                return new FollowedChild(start.start(term), new Recorded(term, hasKilledBackground));
             }
             var unused = written.get(); // wait for this node's own success, if the key was lost before it was written
             Optional<String> done = earlier == null ? Optional.empty() : earlier.done(term.key());
@@ -79,7 +81,7 @@ public final class RunRecorder {
                 SingletonRunner.nameEnding(term, Endings.SKIPPED);
                 return new SkippedChild(done.get());
             }
-            Recorded recorded = new Recorded(term);
+            Recorded recorded = new Recorded(term, hasKilledBackground);
             write(Duration.ZERO, recorded::begin);
             term.ensureHeld(); // the records may have taken long
             try {
@@ -144,12 +146,14 @@ public final class RunRecorder {
 
     private final class Recorded implements FollowedChild.Follower {
         private final Term term;
+        private final BooleanSupplier hasKilledBackground;
         private final Instant tick = job.tick();
         private final Instant began = Instant.now();
         private final long startedNanos = System.nanoTime();
 
-        Recorded(Term term) {
+        Recorded(Term term, BooleanSupplier hasKilledBackground) {
             this.term = term;
+            this.hasKilledBackground = hasKilledBackground;
         }
 
         void begin() {
@@ -198,10 +202,11 @@ public final class RunRecorder {
             boolean succeeded = outcome == Outcome.SUCCEEDED;
             Duration patience = succeeded && earlier != null ? PATIENCE : Duration.ZERO;
             if (job.isGiven() || succeeded) {
-                String status = exit.status().isPresent()
+                String status = !succeeded && exit.status().isPresent()
                         ? "exit status " + exit.status().getAsInt()
                         : "";
-                write(patience, () -> end(outcome, succeeded ? "" : status));
+                String detail = hasKilledBackground.getAsBoolean() ? BackgroundWork.KILLED.notedIn(status) : status;
+                write(patience, () -> end(outcome, detail));
             }
             PostgresRuns table = ledger;
             if (table != null) {

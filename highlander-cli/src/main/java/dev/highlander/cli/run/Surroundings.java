@@ -1,6 +1,7 @@
 package dev.highlander.cli.run;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,11 @@ public interface Surroundings {
     /** Whether the command's output and errors go to {@link #output} instead. */
     default boolean capturesOutput() {
         return false;
+    }
+
+    /** Opens the output of a command that has just started. Call this before the {@link #handover}. */
+    default InputStream outputOf(Process command) {
+        return command.getInputStream();
     }
 
     /** The destination of the output that highlander reads from one start. It is closed at the end of that output. */

@@ -1,7 +1,8 @@
 # The guard of a command, which outlives all other processes that highlander starts. It reads orders from standard input,
 # one a line, and answers on standard output. It kills the command when the input ends without "done", or when the last
-# deadline passes. It then kills every process with the cookie in its environment or the mark in its limits, and every
+# deadline passes. It then kills every process with the cookie in HIGHLANDER_GUARD or the mark in its limits, and every
 # process in the command's control group or process id namespace, until none is left. The "wrapper" is highlander itself.
+# An agent adds a suffix to the cookie for each run. The order "runs" lists the suffixes that count, as in "-7-|-9-".
 #
 # It writes no file, so it works on a read-only file system.
 # It needs a POSIX shell, grep -z, and sleep with fractions. Times are hundredths of a second of
@@ -63,16 +64,16 @@ marked_of() {
 
 # shellcheck disable=SC2013,SC2086 # patterns, and paths without spaces
 carriers_of() {
+  carriers_threads=
   if [ -n "$mark" ]; then
-    grep -lzF -e "$cookie" -e "Max file locks            $mark" /proc/$1/environ /proc/$1/limits
+    marked_of "$1"
   else
-    carriers_threads=
     for carriers_zombie in $(grep -lF ') Z ' /proc/$1/stat); do
       # Where only the main thread has ended, the others still show the environment.
       carriers_threads="$carriers_threads ${carriers_zombie%stat}task/*/environ"
     done
-    grep -lzF -e "$cookie" /proc/$1/environ $carriers_threads
   fi
+  grep -lzE -e "^HIGHLANDER_GUARD=.*$cookie${runs:+($runs)}" /proc/$1/environ $carriers_threads
 }
 
 # Whether a line of the file $2 has the text $1.
@@ -82,6 +83,21 @@ has() {
     *"$1"*) return 0 ;;
     esac
   done <"$2"
+  return 1
+}
+
+# Whether the environment $1 has the cookie. A shell drops the bytes between the variables, so this is less exact than grep.
+carries() {
+  has "$cookie" "$1" || return 1
+  IFS='|'
+  # shellcheck disable=SC2086 # a list of suffixes
+  set -- ${runs:-""}
+  unset IFS
+  for carries_run; do
+    case $has_line in
+    *HIGHLANDER_GUARD=*"$cookie$carries_run"*) return 0 ;;
+    esac
+  done
   return 1
 }
 
@@ -99,7 +115,7 @@ find_carriers() {
   carriers=
   set +f
   for carrier in /proc/[0-9]*; do
-    if has "$cookie" "$carrier/environ" ||
+    if carries "$carrier/environ" ||
       { [ -n "$mark" ] && has "Max file locks            $mark" "$carrier/limits"; }; then
       carriers="$carriers $carrier/limits"
     fi
@@ -360,7 +376,7 @@ arm() {
 mark=
 # shellcheck disable=SC2153 # the wrapper sets it
 cookie=$MARK
-case $(grep -lzF -e "$cookie" /proc/$$/environ) in
+case $(grep -lzE -e "^MARK=$cookie" /proc/$$/environ) in
 /proc/*) ;;
 *)
   echo "unable grep -z finds nothing in /proc/*/environ"
@@ -377,7 +393,7 @@ if ! [ -r /proc/uptime ]; then
 fi
 echo able
 
-due='' timer='' command='' starting='' started='' group='' wrapper='' namespace='' first='' doomed=''
+due='' timer='' command='' starting='' started='' group='' wrapper='' namespace='' first='' doomed='' runs=''
 read -r cookie || exit 0
 
 obey() {
@@ -396,6 +412,7 @@ obey() {
       wrapper=${value%% *}
       mark=${value#* }
       ;;
+    runs) runs=$value ;;
     namespace) namespace=yes ;;
     starting) starting=yes ;;
     started)
@@ -415,6 +432,9 @@ obey() {
       sweep # the deadline passed during a freeze
     elif [ "$word" = until ]; then
       arm "$value"
+    elif [ "$word" = idle ]; then
+      disarm # a timer outlives a killed guard until its deadline, so there must be none without a deadline
+      due=
     elif [ -n "$due" ]; then
       arm "$due" # the timer has to know of the command, too
     fi

@@ -57,9 +57,9 @@ class OtherUsersTest extends Agents {
         write("""
                 web:
                   user: nobody
-                  shell: note command; touch up; exec sleep 600
+                  shell: echo opened >/dev/stderr && echo >/dev/stdout && note command; touch up; exec sleep 600
                   ready-when: 'command:test -e up && note ready'
-                  on-change: 'note ${HIGHLANDER_CHANGE:+hook}'
+                  on-change: 'echo >/dev/stderr && note ${HIGHLANDER_CHANGE:+hook}'
                   working-directory: DIR/own
                   environment-file: DIR/web.env
                   environment:

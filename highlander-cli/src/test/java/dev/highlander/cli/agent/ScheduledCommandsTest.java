@@ -180,4 +180,31 @@ class ScheduledCommandsTest extends Agents {
             monitor.stop(0);
         }
     }
+
+    @Test
+    @Tag("thorough")
+    void background_work_goes_on_while_the_key_is_held_and_its_kill_is_recorded() throws Exception {
+        write("""
+                mail: {shell: '(until [ -e DIR/go ]; do sleep 0.2; done; echo one; sleep 0.2; echo sent) &', background: keep, %1$s}
+                deaf: {shell: 'trap "" TERM; sleep 600 & echo up $!', background: keep, grace: 1s, %1$s}
+                plain: {shell: 'sleep 600 & exit 3', %1$s}
+                """.formatted(SELDOM));
+        Wrapper agent = agent("a");
+        List.of("mail", "deaf", "plain").forEach(this::startByHand);
+        awaitHistory("plain", "failed", "exit status 3, background work was killed");
+        awaitHistory("mail", "succeeded", "background work goes on");
+        Files.createFile(directory.resolve("go"));
+        agent.awaitOut("mail: sent");
+        eventually(() -> assertThat(askHere("history", "--key", "mail")).doesNotContain("background"));
+
+        ProcessHandle first = processOf(agent.awaitOut("deaf: up"));
+        startByHand("deaf");
+        eventually(() -> assertThat(askHere("history", "--key", "deaf")).containsPattern("goes on.*goes on"));
+        assertThat(Tree.lives(first)).isTrue();
+
+        agent.signal("TERM");
+        assertThat(agent.await()).isZero();
+        assertThat(Tree.lives(first)).isFalse();
+        assertThat(askHere("history", "--key", "deaf")).containsPattern("(succeeded.*was killed.*){2}");
+    }
 }

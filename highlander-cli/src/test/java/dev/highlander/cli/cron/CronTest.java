@@ -135,4 +135,11 @@ class CronTest extends Crontab {
 
         assertThat(run(75, "--if-free", RUNS).toString()).contains("backup is paused");
     }
+
+    @Test
+    void killed_background_work_is_recorded_and_the_run_stays_a_success() throws Exception {
+        run(0, "--once-per 12h", "sleep 600 &");
+
+        assertThat(record().lastSuccess()).map(RunRecord::detail).hasValue("background work was killed");
+    }
 }

@@ -86,7 +86,8 @@ class GuardedChildTest {
                 grace,
                 OnLoss.TERM,
                 alarm,
-                news);
+                news,
+                null);
     }
 
     /** The key was lost after the stop had begun, so the reason is still that of the stop. */

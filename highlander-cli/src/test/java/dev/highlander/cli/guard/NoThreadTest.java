@@ -73,7 +73,8 @@ class NoThreadTest {
                 Duration.ofSeconds(1),
                 OnLoss.TERM,
                 (what, stopping) -> {},
-                news -> {});
+                news -> {},
+                null);
 
         assertThat(child.ended().toCompletableFuture().get(1, TimeUnit.MINUTES).status())
                 .hasValue(3);

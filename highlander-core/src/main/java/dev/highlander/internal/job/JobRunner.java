@@ -1,6 +1,7 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.Term;
+import dev.highlander.internal.job.record.BackgroundWork;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobAction;
@@ -9,12 +10,14 @@ import dev.highlander.internal.job.schedule.Takeover.Found;
 import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs the {@link JobMachine} of one job and one term. All methods run on the agenda of the jobs. */
 final class JobRunner {
@@ -34,6 +37,8 @@ final class JobRunner {
     private Agenda.Timer timer = () -> {};
     private Agenda.Timer limit = () -> {};
     private boolean finished;
+    /** The number of runs whose background work goes on, as far as the machine knows. */
+    private final AtomicInteger inBackground = new AtomicInteger();
 
     /** {@code group} has the jobs that take turns with this one, and this one. */
     JobRunner(OpenJob job, Term term, Time time, JobsChild child, List<JobRunner> group) {
@@ -155,12 +160,34 @@ final class JobRunner {
     /** Called on the thread of the run. */
     private void left(RunThread run, Outcome outcome, String detail) {
         long end = now();
+        Child work = run.background;
+        if (work != null) {
+            inBackground.incrementAndGet();
+            child.enterBackground(work); // before the run leaves, so that the key is kept throughout
+        }
         child.leave(
                 run,
                 () -> on(() -> {
                     limit.cancel();
                     machine.ended(outcome, detail, end);
+                    if (work != null || run.hasKilledBackground) {
+                        machine.background(run.entry, work != null ? BackgroundWork.GOES_ON : BackgroundWork.KILLED);
+                    }
                 }));
+        if (work != null) {
+            work.ended().thenAccept(exit -> child.leaveBackground(work, () -> on(() -> backgroundEnded(run, exit))));
+        }
+    }
+
+    private void backgroundEnded(RunThread run, Exit exit) {
+        inBackground.decrementAndGet();
+        machine.background(
+                run.entry, exit.kind() == Exit.Kind.STOPPED ? BackgroundWork.KILLED : BackgroundWork.FINISHED);
+    }
+
+    /** May be called on any thread. */
+    boolean hasBackground() {
+        return inBackground.get() > 0;
     }
 
     ByHand runNow(String asker) {
@@ -179,7 +206,7 @@ final class JobRunner {
     }
 
     boolean isDone() {
-        return machine.isDone();
+        return machine.isDone() && !hasBackground();
     }
 
     /** The child has ended. */

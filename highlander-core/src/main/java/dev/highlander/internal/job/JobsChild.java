@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An orderly stop lets the runs finish, and waits briefly for their records. A lost key or a kill interrupts the runs. The child
  * then ends with its last run, and waits neither for the store nor for the agenda of the jobs.
+ *
+ * <p>The background work of commands is stopped after the last run, or at once if the key is lost. The child never ends before it.
  */
 final class JobsChild implements Child {
     /** How long an orderly stop waits for records after the last run. */
@@ -39,6 +41,9 @@ final class JobsChild implements Child {
 
     // Guarded by this.
     private final Set<RunThread> runs = new HashSet<>();
+    /** The background work of runs, and whether an orderly stop has reached it. */
+    private final Map<Child, Boolean> background = new HashMap<>();
+
     private boolean stopping;
     /** Set once no run may start any more. */
     private @Nullable Exit exit;
@@ -78,6 +83,7 @@ final class JobsChild implements Child {
         } catch (RuntimeException | Error e) { // a calendar of the user's has failed
             end(Exit.failed(e), "a schedule of its key has failed");
         }
+        takeBackgroundToStop().forEach(work -> work.stop(StopReason.SHUTDOWN, Long.MAX_VALUE));
         if (isStopping() && runners.stream().allMatch(JobRunner::isDone)) {
             end(Exit.stopped(), "");
         } else if (isStopping() && isIdle()) {
@@ -93,7 +99,20 @@ final class JobsChild implements Child {
     }
 
     private synchronized boolean isIdle() {
-        return runs.isEmpty();
+        return runs.isEmpty() && background.isEmpty();
+    }
+
+    private synchronized List<Child> takeBackgroundToStop() {
+        if (!stopping || exit != null || !runs.isEmpty()) {
+            return List.of();
+        }
+        return background().stream()
+                .filter(work -> background.replace(work, false, true))
+                .toList();
+    }
+
+    private synchronized List<Child> background() {
+        return List.copyOf(background.keySet());
     }
 
     synchronized boolean isStopping() {
@@ -126,6 +145,24 @@ final class JobsChild implements Child {
         completeIfIdle();
     }
 
+    void enterBackground(Child work) {
+        synchronized (this) {
+            background.put(work, false);
+        }
+        if (isOver()) {
+            work.kill(StopReason.LOST);
+        }
+    }
+
+    /** Like {@link #leave}, for background work. */
+    void leaveBackground(Child work, Runnable event) {
+        synchronized (this) {
+            background.remove(work);
+            agenda.execute(event);
+        }
+        completeIfIdle();
+    }
+
     @Override
     public void stop(StopReason why, long killBy) {
         boolean hurry;
@@ -146,6 +183,7 @@ final class JobsChild implements Child {
     @Override
     public void kill(StopReason why) {
         end(Exit.stopped(), "it did not end within its grace");
+        background().forEach(work -> work.kill(why));
     }
 
     /** Interrupts all runs for the given reason, and ends with the last of them. */
@@ -159,6 +197,7 @@ final class JobsChild implements Child {
             run.interrupt(why);
             leaveIfExiting(run);
         }
+        background().forEach(work -> work.stop(StopReason.LOST, Long.MAX_VALUE));
         completeIfIdle();
     }
 
@@ -169,7 +208,7 @@ final class JobsChild implements Child {
     private void completeIfIdle() {
         Exit how;
         synchronized (this) {
-            how = runs.isEmpty() ? exit : null;
+            how = isIdle() ? exit : null;
         }
         if (how != null && !finished.getAndSet(true)) {
             agenda.execute(() -> {

@@ -124,10 +124,12 @@ public final class OpenJob {
         return runner != null;
     }
 
-    /** Whether the job could move to another node now, without delaying a run. */
+    /** Whether the job could move to another node now, without delaying a run or killing background work. */
     public boolean isIdle() {
         JobRecord record = shown;
-        return runner != null
+        JobRunner present = runner;
+        return present != null
+                && !present.hasBackground()
                 && (storage.isAbsent() || storage.problem().isEmpty())
                 && record.open().isEmpty()
                 && record.retryAt() == JobRecord.NEVER

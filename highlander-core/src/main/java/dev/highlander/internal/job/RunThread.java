@@ -8,6 +8,7 @@ import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.time.Time;
 import java.time.Instant;
@@ -17,12 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a job's task, on a thread of its own. */
-final class RunThread implements Run {
+final class RunThread implements Run, CommandRun {
     private final OpenJob job;
-    private final RunRecord entry;
+    final RunRecord entry;
     private final Term term;
     private final Listener listener;
     private final Set<Thread> adopted = ConcurrentHashMap.newKeySet();
+    volatile @Nullable Child background;
+    volatile boolean hasKilledBackground;
 
     // Guarded by this.
     private @Nullable Thread thread;
@@ -135,6 +138,16 @@ final class RunThread implements Run {
 
     synchronized boolean owns(Thread other) {
         return other == thread || adopted.contains(other);
+    }
+
+    @Override
+    public void leaveInBackground(Child work) {
+        background = work;
+    }
+
+    @Override
+    public void noteKilledBackground() {
+        hasKilledBackground = true;
     }
 
     @Override

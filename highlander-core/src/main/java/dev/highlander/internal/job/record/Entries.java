@@ -28,6 +28,11 @@ public final class Entries {
 
     /** Gives a run its outcome. {@code end} is {@link JobRecord#NEVER} if the run was not seen to end. */
     public static RunRecord ended(RunRecord run, Outcome outcome, long end, String detail) {
+        Optional<Instant> ended = end == JobRecord.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(end));
+        return changed(run, outcome, ended, detail.isEmpty() ? run.detail() : JobRecord.fitted(detail));
+    }
+
+    static RunRecord changed(RunRecord run, Outcome outcome, Optional<Instant> ended, String detail) {
         return new RunRecord(
                 run.tick(),
                 run.lastTick(),
@@ -38,8 +43,8 @@ public final class Entries {
                 run.node(),
                 run.token(),
                 run.began(),
-                end == JobRecord.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(end)),
-                detail.isEmpty() ? run.detail() : JobRecord.fitted(detail));
+                ended,
+                detail);
     }
 
     public static RunRecord notRun(

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,6 +169,12 @@ public record JobRecord(
         List<RunRecord> next = new ArrayList<>(history);
         next.replaceAll(each -> each.isOpen() ? entry : each);
         return withHistory(next, entry);
+    }
+
+    JobRecord withEach(UnaryOperator<RunRecord> change) {
+        List<RunRecord> next = history.stream().map(change).toList();
+        return new JobRecord(
+                key, name, schedule, term, ending, due, retryAt, lastSuccess.map(change), owed, next, waited);
     }
 
     JobRecord withOpenAsLost() {

@@ -2,6 +2,7 @@ package dev.highlander.internal.job.schedule;
 
 import static dev.highlander.internal.job.record.JobRecord.NEVER;
 
+import dev.highlander.internal.job.record.BackgroundWork;
 import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +127,7 @@ public class JobMachine {
         found = what;
         unconfirmed.clear();
         change(takeover.adopt(what, now, unconfirmed));
+        change(BackgroundWork.KILLED.notedIn(present(), BackgroundWork::goesOnAfter)); // by the earlier holder's guard
         backlog.restart(present(), now);
     }
 
@@ -222,6 +225,16 @@ public class JobMachine {
         if (!run.byHand()) {
             JobRecord next = isDelay ? present().withDue(term.ticks().after(now)) : present();
             change(next.withRetryAt(term.retryAt(entry, now)));
+        }
+    }
+
+    /** Reports the fate of the background work of a run that has ended. */
+    public void background(RunRecord run, BackgroundWork fate) {
+        Predicate<RunRecord> isIt =
+                each -> each.tick().equals(run.tick()) && each.began().equals(run.began());
+        change(fate.notedIn(present(), isIt));
+        if (beginning != null) {
+            beginning = new Beginning(beginning.run, fate.notedIn(beginning.before, isIt), beginning.time);
         }
     }
 

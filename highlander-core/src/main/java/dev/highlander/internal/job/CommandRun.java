@@ -1,0 +1,15 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.supervisor.Child;
+
+/** The side of a run that a command needs to account for its background work. Call it on the run's thread. */
+public interface CommandRun {
+    /**
+     * Lets {@code work} go on after the run. It is stopped when the term ends, and the key is kept until it has ended. Its stop must
+     * return at once, and must lead to a kill if the work ignores it.
+     */
+    void leaveInBackground(Child work);
+
+    /** Notes in the run's record that the processes which the command left behind were killed. */
+    void noteKilledBackground();
+}
