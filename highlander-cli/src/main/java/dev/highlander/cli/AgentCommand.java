@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = {
             "highlander agent [--locks URL] [OPTIONS] FILE",
             "       highlander agent --check FILE",
-            "       highlander agent --import [--user NAME] CRONTAB%n"
+            "       highlander agent --import [OPTIONS] CRONTAB%n"
         },
         header = "Runs the daemons and scheduled commands of a job file, each on one node.",
         description = {
@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
             "78:the lock service refused this node when it first connected, and retrying won't help",
         },
         footer = {
-            "  crontab -l | highlander agent --import - >jobs.yaml",
+            "  (umask 077; crontab -l | highlander agent --import - >jobs.yaml)",
             "  highlander agent --check - <jobs.yaml",
             "  highlander agent --locks postgres://user@db.example/app --http 9100 jobs.yaml",
         })
@@ -81,6 +81,17 @@ final class AgentCommand extends PlaceCommand {
             order = 3,
             description = "With --import: the owner of the crontab. Default: the present user.")
     private @Nullable String user;
+
+    @Option(
+            names = "--crontab-format",
+            paramLabel = "FORMAT",
+            order = 4,
+            converter = CrontabImport.OfFormat.class,
+            completionCandidates = CrontabImport.OfFormat.class,
+            description =
+                    "With --import: system if a user follows each schedule, as in /etc/cron.d, or else user. Default: guessed"
+                            + " from the path and the text.")
+    private CrontabImport.@Nullable Format format;
 
     @Mixin
     private final NodeOptions how = new NodeOptions();
@@ -131,7 +142,7 @@ final class AgentCommand extends PlaceCommand {
     }
 
     private int imported(Path crontab) {
-        CrontabImport result = CrontabImport.of(crontab, Optional.ofNullable(user));
+        CrontabImport result = CrontabImport.of(crontab, Optional.ofNullable(user), Optional.ofNullable(format));
         result.remarks().forEach(remark -> tell("WARN", remark));
         out.print(result.yaml());
         out.flush();

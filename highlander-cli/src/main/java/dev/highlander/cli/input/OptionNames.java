@@ -19,6 +19,7 @@ public final class OptionNames {
             "connect",
             "connect-timeout",
             "control",
+            "crontab-format",
             "database",
             "detection",
             "directory",

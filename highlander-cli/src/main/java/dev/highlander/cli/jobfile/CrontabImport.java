@@ -1,8 +1,12 @@
 package dev.highlander.cli.jobfile;
 
+import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
-import dev.highlander.spi.TextFile;
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
@@ -15,7 +19,17 @@ import java.util.Optional;
  * @param remarks one line for each thing that was dropped or changed, such as {@code crontab:3: MAILTO is dropped. ...}
  */
 public record CrontabImport(String yaml, List<String> remarks) {
-    private static final int MOST_BYTES = 1 << 20;
+    /** A system's crontab has a column of users, and a user's has none. */
+    public enum Format {
+        USER,
+        SYSTEM
+    }
+
+    public static final class OfFormat extends Converters.OfChoice<Format> {
+        OfFormat() {
+            super(Format.class);
+        }
+    }
 
     public CrontabImport {
         remarks = List.copyOf(remarks);
@@ -25,21 +39,31 @@ public record CrontabImport(String yaml, List<String> remarks) {
      * Converts {@code file}, or the standard input for {@code -}.
      *
      * @param user the user of lines that name none; by default the owner of a crontab in cron's spool, or else the present user
+     * @param format by default, the path or the text decides
      * @throws FailedException if the file can't be read, or has no line that can become a job
      */
-    public static CrontabImport of(Path file, Optional<String> user) {
+    public static CrontabImport of(Path file, Optional<String> user, Optional<Format> format) {
         Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
         String name = source.toString().equals("/dev/stdin") ? "crontab" : file.toString();
-        String text = TextFile.read(
-                source,
-                MOST_BYTES,
-                why -> FailedException.usage("The crontab " + PrintableText.escaped(file.toString())
-                        + " can't be used: " + why + ". Give another file, or - for the output of crontab -l."));
         String path = source.toAbsolutePath().normalize().toString();
-        String owner = path.matches(".*/(spool/cron(/crontabs|/tabs)?|etc/crontabs)/[^/]+")
-                ? String.valueOf(source.getFileName())
-                : System.getProperty("user.name");
-        boolean isOfSystem = path.matches(".*/(etc/crontab|cron\\.d/[^/]+)");
-        return new CrontabReader(name, user.orElse(owner), ZoneId.systemDefault()).read(text, isOfSystem);
+        String owner = System.getProperty("user.name");
+        Optional<Format> known = format;
+        if (path.matches(".*/(spool/cron(/crontabs|/tabs)?|etc/crontabs)/[^/]+")) {
+            owner = String.valueOf(source.getFileName());
+            known = Optional.of(format.orElse(Format.USER));
+        } else if (path.matches(".*/(etc/crontab|cron\\.d/[^/]+)")) {
+            known = Optional.of(format.orElse(Format.SYSTEM));
+        }
+        // Another user can't open /dev/stdin if root has made the pipe, as in crontab -l | sudo -u app highlander.
+        try (InputStream bytes = file.toString().equals("-")
+                ? System.in
+                : new BufferedInputStream(new FileInputStream(source.toFile()))) {
+            return new CrontabReader(name, user.orElse(owner), ZoneId.systemDefault())
+                    .read(bytes.readNBytes(CrontabReader.MOST_BYTES + 1), known);
+        } catch (IOException e) {
+            throw FailedException.usage(
+                    "The crontab can't be read: " + PrintableText.escaped(String.valueOf(e.getMessage()))
+                            + ". Give another file, or - for the output of crontab -l.");
+        }
     }
 }

@@ -1,18 +1,20 @@
 package dev.highlander.cli.jobfile;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.OptionNames;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
-import dev.highlander.lock.Key;
+import dev.highlander.cli.jobfile.CrontabImport.Format;
+import dev.highlander.cli.run.Program;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +27,14 @@ import java.util.stream.Collectors;
 
 /** Turns the lines of a crontab into jobs. No remark shows a command or the value of a variable. */
 final class CrontabReader {
+    static final int MOST_BYTES = 1 << 20;
+
     private static final Pattern VARIABLE = Pattern.compile("(?s)(?!@)[\"']?([^\\s=\"']++)[\"']?\\s*+=\\s*+(.*)");
     private static final Pattern QUOTED = Pattern.compile("(?s)([\"'])(.*)\\1");
-    private static final Pattern SECRET = Pattern.compile("(?i).*(PASS|SECRET|TOKEN|_KEY|DATABASE_URL).*");
+    /** A word that may name a user, and is not a usual word of the shell. */
+    private static final Pattern USER_NAME = Pattern.compile(
+            "(?!(cd|if|for|while|case|set|exec|eval|export|source|command|umask|ulimit|highlander)$)[A-Za-z_][\\w.-]*");
+
     private static final Set<String> OF_CRON =
             Set.of("MAILTO", "MAILFROM", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING", "RANDOM_DELAY");
     private static final Set<String> OF_RUN =
@@ -36,6 +43,12 @@ final class CrontabReader {
     /** These options of {@code run} made up for what cron lacks. */
     private static final Set<String> NEEDLESS =
             Set.of("once-per", "if-free", "quiet", "hide-credentials", "job-records");
+
+    private static final List<String> ALWAYS = List.of(
+            "The job file may hold secrets, because it has all commands and variables. Keep it private, with mode 600.",
+            "Unlike cron, a job skips a tick while its previous run goes on. Add overlap: wait to run that tick afterwards.",
+            "Unlike cron, the agent does not read /etc/environment or limits.conf. If a line needs them, use environment-file"
+                    + " and the limits of the agent's unit.");
 
     private final String file;
     private final String user;
@@ -53,14 +66,11 @@ final class CrontabReader {
         this.zone = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
     }
 
-    /** Converts {@code text}. A copy of a system's crontab is known by {@code root} in its column of users. */
-    CrontabImport read(String text, boolean isOfSystem) {
-        if (text.lines().count() > 4L * JobFileReader.MOST_JOBS) {
-            throw tooLarge();
-        }
-        List<String> lines = text.lines().map(String::strip).toList();
-        boolean hasUsers =
-                isOfSystem || lines.stream().map(CronLine::possibleUser).anyMatch("root"::equals);
+    /** Without a {@code format}, a system's crontab is known by {@code root} in its column of users. */
+    CrontabImport read(byte[] bytes, Optional<Format> format) {
+        List<String> lines = lines(bytes);
+        boolean hasUsers = format.map(Format.SYSTEM::equals)
+                .orElseGet(() -> lines.stream().map(CronLine::possibleUser).anyMatch("root"::equals));
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             Matcher variable = VARIABLE.matcher(line);
@@ -77,22 +87,53 @@ final class CrontabReader {
                     + " has no line that can become a job."
                     + (remarks.isEmpty() ? " Give another file." : "\n" + String.join("\n", remarks.lines(file))));
         }
-        if (!hasUsers && jobs.stream().allMatch(job -> isUser(CronLine.possibleUser(lines.get(job.line - 1))))) {
-            remarks.add(
-                    Errors.WHOLE_FILE,
-                    "Each command begins with the name of a user. If that is a column of users, import the file from a"
-                            + " directory called cron.d.");
+        if (format.isEmpty()) {
+            jobs.forEach(job -> doubtFormat(job.line, CronLine.possibleUser(lines.get(job.line - 1)), hasUsers));
         }
-        if (hasUsers
-                && !isOfSystem
-                && !jobs.stream().allMatch(job -> isUser(CronLine.possibleUser(lines.get(job.line - 1))))) {
-            remarks.add(
-                    Errors.WHOLE_FILE,
-                    "A line has root after its schedule, so that word is taken for the user in all lines. Some of these"
-                            + " users don't exist here. Check each user.");
-        }
-        chooseKeys();
+        ALWAYS.forEach(remark -> remarks.add(Errors.WHOLE_FILE, remark));
+        ImportedNames.makeUnique(jobs, remarks);
         return new CrontabImport(yaml(), remarks.lines(file));
+    }
+
+    /** Cron reads bytes, so each line may have another encoding. */
+    private List<String> lines(byte[] bytes) {
+        String raw = new String(bytes, ISO_8859_1);
+        if (raw.startsWith("\u00ff\u00fe") || raw.startsWith("\u00fe\u00ff")) {
+            raw = new String(new String(bytes, UTF_16).getBytes(UTF_8), ISO_8859_1);
+        }
+        if (bytes.length > MOST_BYTES || raw.lines().count() > 4L * JobFileReader.MOST_JOBS) {
+            throw tooLarge();
+        }
+        List<String> lines = new ArrayList<>();
+        raw.replaceFirst("^\u00ef\u00bb\u00bf", "").lines().forEach(latin -> {
+            String line = new String(latin.getBytes(ISO_8859_1), UTF_8);
+            boolean isUtf8 = new String(line.getBytes(UTF_8), ISO_8859_1).equals(latin);
+            lines.add((isUtf8 ? line : latin).strip());
+            if (!isUtf8 && !line.strip().startsWith("#")) {
+                remarks.add(
+                        lines.size(),
+                        "The line is read as Latin-1, and the job gets it as UTF-8. Check its file names and passwords.");
+            }
+        });
+        return lines;
+    }
+
+    private void doubtFormat(int line, String word, boolean hasUsers) {
+        if (hasUsers && !isUser(word)) {
+            remarks.add(
+                    line,
+                    "The word after the schedule is taken for a user, because another line has root there. If it is a"
+                            + " program, import again with --crontab-format user.");
+        } else if (!hasUsers
+                && USER_NAME.matcher(word).matches()
+                && (isUser(word)
+                        || Program.find(word, Map.of("PATH", variables.getOrDefault("PATH", "/usr/bin:/bin")))
+                                .isEmpty())) {
+            remarks.add(
+                    line,
+                    "The word after the schedule is taken for a program, but may be a user. If the file has a column of"
+                            + " users, import again with --crontab-format system.");
+        }
     }
 
     private void variable(int line, String name, String typed) {
@@ -113,9 +154,10 @@ final class CrontabReader {
             if (OF_RUN.contains(name)) {
                 remarks.add(
                         line, name + " is left out of the jobs' environment, because it is an option of highlander.");
-            } else if (SECRET.matcher(name).matches()) {
+            } else if (name.equals("CRON_TZ")) {
                 remarks.add(
-                        line, name + " may be a secret, and is now in the job file. Move it to an environment-file.");
+                        line,
+                        "CRON_TZ becomes the zone of the next jobs. Debian's cron ignores it, so correct zone if the lines ran there.");
             }
         }
     }
@@ -126,6 +168,10 @@ final class CrontabReader {
         try {
             CronLine line = CronLine.parse(text, hasUser);
             command(job, line, said);
+            if (text.contains("\\\\")) {
+                said.add(
+                        "Two backslashes in the command become one, as in Debian's cron. Double them again if your cron keeps both.");
+            }
             surroundings(job, hasUser ? line.user() : user);
             String yaml = job.yaml();
             size += yaml.length();
@@ -156,17 +202,17 @@ final class CrontabReader {
         if (unwrapped.isEmpty() && line.isAtReboot()) {
             throw new IllegalArgumentException(
                     "@reboot runs on every machine, and a job on one. Leave it to cron, or add a"
-                            + " job without a schedule if it is a daemon that must run once.");
+                            + " job with restart: always if it is a daemon that must run once.");
         }
         Map<String, String> options = unwrapped.map(Unwrapped::options).orElse(Map.of());
         boolean isDaemon = line.isAtReboot() || "always".equalsIgnoreCase(options.get(Setting.RESTART.name));
         String script = unwrapped.map(Unwrapped::script).orElse(line.script());
-        if (script.matches("(?s).*[^&\\\\]&")) {
+        if (unwrapped.isPresent() && script.matches("(?s).*[^&\\\\]&")) {
             script = script.substring(0, script.length() - 1).strip();
-            said.add(
-                    "The & at the end is dropped, because the agent stops the processes that a command leaves behind.");
+            said.add("The & at the end is dropped, because it has put highlander run into the background.");
         }
-        job.key = options.getOrDefault("key", CronLine.name(script));
+        job.key = options.getOrDefault("key", ImportedNames.name(script));
+        job.suffixes = ImportedNames.suffixes(script, line);
         job.hasGivenKey = unwrapped.isPresent();
         if (!line.input().isEmpty()) {
             said.add(
@@ -186,9 +232,14 @@ final class CrontabReader {
             said.add("The line becomes a daemon without a schedule."
                     + (options.containsKey(Setting.RESTART.name)
                             ? ""
-                            : " Remove restart: never to have it restarted."));
+                            : " Write restart: always to have it restarted."));
         } else {
-            job.settings.put(Setting.SCHEDULE.name, Yaml.quoted(line.schedule()));
+            String schedule = line.scheduleWithValidSteps();
+            if (!schedule.equals(line.schedule())) {
+                said.add("A step is longer than its field, so cron runs the line at " + schedule
+                        + ", and so does the job. For a rate, replace schedule with a key such as every: 90m.");
+            }
+            job.settings.put(Setting.SCHEDULE.name, Yaml.quoted(schedule));
             job.set(Setting.ZONE, variables.getOrDefault("CRON_TZ", zone));
         }
         unwrapped.ifPresent(wrapper -> options(job, wrapper, !isDaemon, said));
@@ -234,54 +285,20 @@ final class CrontabReader {
         });
     }
 
-    /** A suffix comes from the job itself, so that a key depends neither on the order of the lines nor on the machine. */
-    private void chooseKeys() {
-        Map<String, Integer> uses = new HashMap<>();
-        jobs.forEach(job -> uses.merge(look(job.key), 1, Integer::sum));
-        Set<String> taken = new HashSet<>();
-        List<ImportedJob> renamed = new ArrayList<>();
-        for (ImportedJob job : jobs) {
-            String look = look(job.key);
-            if (!((job.hasGivenKey || uses.getOrDefault(look, 0) == 1) && taken.add(look))) {
-                renamed.add(job);
-            }
-        }
-        for (ImportedJob job : renamed) {
-            List<String> own = List.of(Setting.SHELL, Setting.COMMAND, Setting.SCHEDULE, Setting.USER).stream()
-                    .map(setting -> job.settings.getOrDefault(setting.name, ""))
-                    .toList();
-            String base = (job.key.matches("[^#].{0,39}") ? job.key : "job") + "-"
-                    + JobEntry.hash(own).substring(0, 4);
-            job.key = base;
-            for (int count = 2; !taken.add(look(job.key)); count++) {
-                job.key = base + "-" + count;
-            }
-            if (job.hasGivenKey) {
-                remarks.add(
-                        job.line,
-                        "An earlier line has the same key, so this job is called " + job.key
-                                + ". The two can now run at the same time: join them if they must not.");
-            }
-        }
-    }
-
-    private static String look(String key) {
-        return JobFileReader.look(Key.parse(key));
-    }
-
     private String yaml() {
         ImportedJob defaults = new ImportedJob(0);
+        defaults.set(Setting.SAME_MACHINE, ImportedNames.ofCrontab(jobs));
+        defaults.set(Setting.BACKGROUND, "keep");
         for (Setting<?> setting : List.of(Setting.USER, Setting.WORKING_DIRECTORY, Setting.ZONE)) {
             share(setting.name, jobs.stream().map(job -> job.settings).toList(), defaults.settings);
         }
         List<Map<String, String>> environments =
                 jobs.stream().map(job -> job.environment).toList();
         variables.keySet().forEach(name -> share(name, environments, defaults.environment));
-        String shared = defaults.body("  ");
-        String yaml = (shared.isEmpty() ? "" : "defaults:\n" + shared + "\n")
+        String yaml = "---\ndefaults:\n" + defaults.body("  ") + "\n"
                 + jobs.stream().map(ImportedJob::yaml).collect(Collectors.joining("\n", "jobs:\n", ""))
                 + comments.stream().map(comment -> "  " + comment + "\n").collect(Collectors.joining());
-        if (yaml.getBytes(StandardCharsets.UTF_8).length > JobFile.MOST_BYTES
+        if (yaml.getBytes(UTF_8).length > JobFile.MOST_BYTES
                 || JobFileReader.read(yaml, true, new Errors()).isEmpty()) {
             throw tooLarge(); // Each job has passed alone.
         }

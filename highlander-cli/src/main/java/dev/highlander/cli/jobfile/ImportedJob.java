@@ -16,6 +16,7 @@ final class ImportedJob {
     final Map<String, String> environment = new LinkedHashMap<>();
     final List<String> comments = new ArrayList<>();
     String key = "";
+    List<String> suffixes = List.of();
 
     /** Whether the key is that of {@code highlander run}, and was not made up. */
     boolean hasGivenKey;

@@ -28,6 +28,8 @@ final class JobFileReader {
     private final Set<Path> environmentFiles = new HashSet<>();
     private Section defaults = new Section();
     private int words;
+    private long size;
+    private boolean hasSameMachine;
 
     private JobFileReader(boolean asRoot, Errors errors) {
         this.asRoot = asRoot;
@@ -38,14 +40,21 @@ final class JobFileReader {
     static List<JobDefinition> read(String text, boolean asRoot, Errors errors) {
         JobFileReader reader = new JobFileReader(asRoot, errors);
         try {
-            reader.file(YamlSyntax.parse(text, errors).orElseThrow(() -> new Refusal(1, "The file is empty. " + FORM)));
+            List<Yaml> documents = YamlSyntax.parse(text, errors);
+            if (documents.isEmpty()) {
+                throw new Refusal(1, "The file is empty. " + FORM);
+            }
+            documents.forEach(reader::document);
+            reader.checkSameMachine();
         } catch (Refusal e) {
             errors.add(e.line, e.text());
         }
         return errors.isEmpty() ? reader.jobs : List.of();
     }
 
-    private void file(Yaml root) {
+    /** Each document has its own defaults, so that imports can be appended to each other. */
+    private void document(Yaml root) {
+        defaults = new Section();
         if (!(root instanceof Yaml.Pairs top)) {
             throw new Refusal(root.line(), "This is not a job file. " + FORM + " agent --import converts a crontab.");
         }
@@ -80,12 +89,14 @@ final class JobFileReader {
             throw new Refusal(line, "The file has no jobs. " + FORM);
         }
         int count = entries.pairs().size();
-        if (count > MOST_JOBS) {
-            throw new Refusal(line, "The file has " + count + " jobs. Give one agent at most " + MOST_JOBS + ".");
+        if (jobs.size() + count > MOST_JOBS) {
+            throw new Refusal(
+                    line, "The file has " + (jobs.size() + count) + " jobs. Give one agent at most " + MOST_JOBS + ".");
         }
-        YamlTree.checkSize(entries.size() + (shared == null ? 0 : shared.value().size() * count), line);
+        size += entries.size() + (shared == null ? 0 : shared.value().size() * count);
+        YamlTree.checkSize(size, line);
         entries.pairs().forEach(this::job);
-        checkSameMachine();
+        hasSameMachine |= defaults.has(Setting.SAME_MACHINE);
     }
 
     private void checkSameMachine() {
@@ -108,7 +119,7 @@ final class JobFileReader {
             }
         }));
         // No file of 0.3.0 has same-machine, so this error refuses no file that used to run.
-        if (!firsts.isEmpty() || defaults.has(Setting.SAME_MACHINE)) {
+        if (!firsts.isEmpty() || hasSameMachine) {
             jobs.stream()
                     .filter(JobDefinition::isUndeclaredDaemon)
                     .forEach(job -> errors.add(

@@ -1,5 +1,6 @@
 package dev.highlander.cli.jobfile;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -38,12 +39,12 @@ final class YamlSyntax {
         this.errors = errors;
     }
 
-    /** Returns the document, unless the text has none. Throws a {@link Refusal} for an error that ends the check. */
-    static Optional<Yaml> parse(String text, Errors errors) {
+    /** Returns the documents that are not empty. Throws a {@link Refusal} for an error that ends the check. */
+    static List<Yaml> parse(String text, Errors errors) {
         return new YamlSyntax(text, errors).parse();
     }
 
-    private Optional<Yaml> parse() {
+    private List<Yaml> parse() {
         refuseControlCharacters();
         for (int repairs = 0; ; repairs++) {
             int line;

@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -59,25 +58,19 @@ final class YamlTree {
         events = new Parse(settings).parseString(source).iterator();
     }
 
-    /** Returns the only document of {@code source}, whose lines end with a line feed. */
-    static Optional<Yaml> of(String source) {
+    /** Returns the documents of {@code source}, whose lines end with a line feed. */
+    static List<Yaml> of(String source) {
         YamlTree tree = new YamlTree(source);
-        Yaml root = null;
+        List<Yaml> documents = new ArrayList<>();
         while (tree.events.hasNext()) {
             if (tree.events.next() instanceof NodeEvent event) {
                 Yaml document = tree.value(event, 1);
-                if (document instanceof Yaml.Text text && text.isMissing()) {
-                    continue;
+                if (!(document instanceof Yaml.Text text && text.isMissing())) {
+                    documents.add(document);
                 }
-                if (root != null) {
-                    throw new Refusal(
-                            document.line(),
-                            "A second YAML document begins here. Remove the --- above, and put all jobs under one jobs:.");
-                }
-                root = document;
             }
         }
-        return Optional.ofNullable(root);
+        return documents;
     }
 
     private Yaml value(NodeEvent event, int level) {

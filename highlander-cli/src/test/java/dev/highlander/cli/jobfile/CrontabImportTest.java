@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.jobfile.CrontabImport.Format;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -24,7 +26,11 @@ class CrontabImportTest {
     private Path directory;
 
     private static CrontabImport convert(String crontab) {
-        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo")).read(crontab, false);
+        return convert(crontab.getBytes(UTF_8), Optional.empty());
+    }
+
+    private static CrontabImport convert(byte[] crontab, Optional<Format> format) {
+        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo")).read(crontab, format);
     }
 
     private List<JobDefinition> jobs(CrontabImport imported) throws IOException {
@@ -57,8 +63,11 @@ class CrontabImportTest {
                 @daily /opt/report.sh -p hunter3
                 """);
 
-        assertThat(imported.yaml()).isEqualTo("""
+        assertThat(imported.yaml().replaceFirst("crontab-\\w+", "NAME")).isEqualTo("""
+                ---
                 defaults:
+                  same-machine: NAME
+                  background: keep
                   user: app
                   environment:
                     PATH: "/opt/bin:/bin"
@@ -94,6 +103,10 @@ class CrontabImportTest {
                 """);
         assertThat(String.join("\n", imported.remarks()))
                 .contains(
+                        "secrets",
+                        "overlap",
+                        "/etc/environment",
+                        "crontab:11: CRON_TZ",
                         "crontab:1: MAILTO is dropped",
                         "crontab:3: HIGHLANDER_LOCKS is left out",
                         "no use for them: --once-per.",
@@ -115,16 +128,70 @@ class CrontabImportTest {
         assertThat(users("mine", "@daily x y\n", Optional.empty())).containsExactly(System.getProperty("user.name"));
         assertThat(users("spool/cron/crontabs/ann", "@daily x y\n", Optional.empty()))
                 .containsExactly("ann");
-        assertThat(convert("@daily nobody /opt/x\n").remarks())
+    }
+
+    @Test
+    void a_doubtful_format_gets_a_remark_and_an_option_settles_it() throws IOException {
+        String crontab = "@daily shopuser cd /srv; rm x\n@daily nobody /opt/x\n";
+        CrontabImport named = convert(crontab.getBytes(UTF_8), Optional.of(Format.SYSTEM));
+
+        assertThat(convert(crontab + "@daily cd /srv\n@daily sh x\n@daily /opt/y z")
+                        .remarks())
+                .filteredOn(remark -> remark.contains("--crontab-format system"))
+                .map(remark -> remark.split(":", -1)[1])
+                .containsExactly("1", "2");
+        assertThat(jobs(named)).map(job -> job.user().orElseThrow()).containsExactly("shopuser", "nobody");
+        assertThat(named.remarks()).noneMatch(remark -> remark.contains("--crontab-format"));
+        assertThat(convert("@daily root -b x.C".getBytes(UTF_8), Optional.of(Format.USER))
+                        .yaml())
+                .contains("root -b x.C");
+    }
+
+    @Test
+    void a_line_means_what_it_means_to_debians_cron() throws IOException {
+        CrontabImport imported = convert("*/90 1-5/48 */2 * * find -exec x \\\\; \\! &");
+
+        assertThat(jobs(imported).get(0).words()).endsWith("find -exec x \\; \\! &");
+        assertThat(imported.yaml()).contains("*/60 1-5/24 */2 * *");
+        assertThat(imported.remarks().toString()).contains("backslash", "every:");
+    }
+
+    @Test
+    void the_encoding_does_not_change_the_jobs() {
+        String crontab = "# t\u00e4glich\r\n@daily /opt/x gr\u00fcn\r\n";
+        CrontabImport latin = convert(crontab.getBytes(StandardCharsets.ISO_8859_1), Optional.empty());
+
+        assertThat(List.of(
+                        latin,
+                        convert("\ufeff" + crontab),
+                        convert(crontab.getBytes(StandardCharsets.UTF_16), Optional.empty())))
+                .map(CrontabImport::yaml)
+                .containsOnly(convert(crontab).yaml());
+        assertThat(latin.remarks())
+                .filteredOn(remark -> remark.contains("Latin-1"))
                 .singleElement()
                 .asString()
-                .contains("column of users");
+                .startsWith("crontab:2:");
+    }
+
+    @Test
+    void joined_imports_keep_their_own_defaults() throws IOException {
+        String first = convert("SECRET=1\n@daily dump\n@daily upload").yaml();
+        List<JobDefinition> jobs = jobs(new CrontabImport(
+                first + convert("@daily other").yaml() + "---\njobs: {plain: {shell: x, every: 1h}}", List.of()));
+
+        assertThat(jobs).map(job -> job.environment().size()).containsExactly(1, 1, 0, 0);
+        assertThat(jobs).map(JobDefinition::keepsBackground).containsExactly(true, true, true, false);
+        assertThat(jobs.get(0).sameMachine())
+                .isEqualTo(jobs.get(1).sameMachine())
+                .isNotEqualTo(jobs.get(2).sameMachine());
+        assertThat(JobFileReader.read(first + first, false, new Errors())).isEmpty();
     }
 
     private List<String> users(String name, String crontab, Optional<String> user) throws IOException {
         Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
-        return jobs(CrontabImport.of(Files.writeString(file, crontab), user)).stream()
+        return jobs(CrontabImport.of(Files.writeString(file, crontab), user, Optional.empty())).stream()
                 .map(job -> job.user().orElseThrow())
                 .toList();
     }
@@ -147,6 +214,12 @@ class CrontabImportTest {
                 "@daily /opt/sync.sh --all",
                 "@hourly /opt/sync.sh --new",
                 "@daily /opt/backup.sh",
+                "5 3 * * * dump -p hunter",
+                "*/5 * * * * dump --password=secret",
+                "@daily cd /srv/shop; php cron.php",
+                "@daily cd /srv/blog; php cron.php",
+                "@daily get -p one",
+                "@daily get -p two",
                 "@daily cd /srv && highlander run --key=backup ./other"));
         Map<String, String> scripts = scripts(String.join("\n", lines));
         Collections.reverse(lines);
@@ -156,19 +229,33 @@ class CrontabImportTest {
         assertThat(scripts.keySet())
                 .map(key -> key.replaceFirst("-\\p{XDigit}{4}$", "-*"))
                 .containsExactlyInAnyOrder(
-                        "run-parts-cron-daily", "clean-up", "sync-*", "sync-*", "backup-*", "backup");
+                        "run-parts-cron-daily",
+                        "clean-up",
+                        "sync-all",
+                        "sync-new",
+                        "dump-at-3h05",
+                        "dump-password",
+                        "cron-shop",
+                        "cron-blog",
+                        "get-*",
+                        "get-*",
+                        "backup-*",
+                        "backup");
     }
 
     @Test
     void the_operands_of_a_wrapper_are_not_part_of_the_key() {
         assertThat(List.of(
                         "flock -n /tmp/l sync.sh",
+                        "test -x /a && perl -e 'sleep int(rand(43200))' && sync -q",
+                        "sleep $((RANDOM % 60)); sync",
+                        "bash -l -c 'cd /srv/app && sync'",
                         "/usr/bin/flock -w 0.5 /var/lock/1 -c 'sync.sh --all'",
                         "flock -s $HOME/l nice sync.sh",
                         "sudo -u app -g staff flock l sync.sh",
                         "timeout -s KILL 1h ionice -c idle env -u TZ sync.sh",
                         "( flock -n 9; sync.sh ) 9>/tmp/l"))
-                .map(CronLine::name)
+                .map(ImportedNames::name)
                 .containsOnly("sync");
     }
 
@@ -241,7 +328,8 @@ class CrontabImportTest {
             List<JobDefinition> jobs = jobs(convert("#" + text + "\nV=\"" + text + "\"\n@daily " + text + " x\n" + text
                     + "\n@daily highlander run --key " + quoted + " y\n"));
 
-            assertThat(jobs.get(0).words().get(2)).isEqualTo((text + " x").strip());
+            assertThat(jobs.get(0).words().get(2))
+                    .isEqualTo((text + " x").strip().replace("\\\\", "\\"));
             assertThat(jobs.get(0).environment()).containsEntry("V", text);
         }
     }

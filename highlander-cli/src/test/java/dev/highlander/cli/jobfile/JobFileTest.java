@@ -239,7 +239,7 @@ class JobFileTest {
                 arguments("default: {}\n" + job("shell: x"), 1, "Did you mean defaults?"),
                 arguments("defaults: {schedule: '@daily'}\n" + job("shell: x"), 1, "can't have a default"),
                 arguments("defaults: {zone: Mars}\n" + job("shell: x"), 1, "not a time zone"),
-                arguments(job("shell: x") + "---\njobs:\n", 5, "second YAML document"),
+                arguments(job("shell: x") + "---\njobs:\n", 5, "no jobs"),
                 arguments(job("shell: x") + "  a: {shell: y}\n", 4, "already in line 2"),
                 arguments(job("shell: x") + "  A\u200b: {shell: y}\n", 4, "looks like the job in line 2"),
                 arguments("jobs:\n  '#1': {shell: x, schedule: '@daily'}\n", 2, "can't be a number"),
