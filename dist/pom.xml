@@ -267,6 +267,21 @@
                 </data>
                 <data>
                   <type>file</type>
+                  <src>${project.basedir}/src/main/examples/highlander-cron.service</src>
+                  <dst>/lib/systemd/system/highlander-cron.service</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/main/examples/cron.yaml</src>
+                  <dst>/etc/highlander/cron.yaml</dst>
+                  <conffile>true</conffile>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>600</filemode>
+                  </mapper>
+                </data>
+                <data>
+                  <type>file</type>
                   <src>${project.basedir}/src/main/examples/config</src>
                   <dst>/etc/highlander/config</dst>
                   <conffile>true</conffile>

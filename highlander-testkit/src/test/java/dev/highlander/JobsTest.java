@@ -13,18 +13,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.Schedule;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +106,74 @@ class JobsTest {
         stop(a);
 
         assertThat(runs).containsExactly("b 60");
+    }
+
+    /** Background work that ends only when a test says so. */
+    private record Work(CompletableFuture<Exit> ended, List<String> signals) implements Child {
+        Work() {
+            this(new CompletableFuture<>(), new ArrayList<>());
+        }
+
+        @Override
+        public void stop(StopReason why, long killBy) {
+            signals.add("stop");
+        }
+
+        @Override
+        public void kill(StopReason why) {
+            signals.add("kill");
+        }
+    }
+
+    private JobSpec leavingOnce(Work work) {
+        return JobSpec.of("report", hourly.schedule(), run -> {
+            if (runs.isEmpty()) {
+                ((CommandRun) run).leaveInBackground(work);
+            }
+            note(run);
+        });
+    }
+
+    @ParameterizedTest(name = "stored: {0}")
+    @ValueSource(booleans = {true, false})
+    void background_work_delays_no_tick_and_is_dead_before_the_key_is_released(boolean stored) {
+        shared.store.storeJobRecords(stored);
+        Work work = new Work();
+        Highlander a = node("a", leavingOnce(work));
+        Highlander b = node("b", hourly);
+        until(ofMinutes(121));
+        assertThat(runs).containsExactly("a 60", "a 120");
+        assertThat(work.signals).isEmpty();
+
+        stop(a);
+        assertThat(work.signals).containsExactly("stop");
+        time.advance(ofSeconds(29)); // to the end of the grace
+        assertThat(work.signals).endsWith("kill");
+        time.advance(Duration.ofMillis(200));
+        assertThat(b.singletons()).noneMatch(Singleton::isRunning);
+
+        work.ended.complete(Exit.stopped());
+        until(ofMinutes(123));
+        assertThat(b.singletons()).allMatch(Singleton::isRunning);
+        assertThat(status(b).history())
+                .extracting(RunRecord::outcome, RunRecord::detail)
+                .containsExactly(tuple(SUCCEEDED, ""), tuple(SUCCEEDED, "background work was killed"));
+    }
+
+    @Test
+    void the_next_holder_records_that_background_work_died_with_its_node() {
+        shared.store.storeJobRecords(true);
+        Work work = new Work();
+        node("a", leavingOnce(work));
+        Highlander b = node("b", hourly);
+        until(ofMinutes(61));
+        assertThat(status(b).history()).extracting(RunRecord::detail).containsExactly("background work goes on");
+
+        shared.kill("a");
+        until(ofMinutes(62));
+
+        assertThat(status(b).history()).extracting(RunRecord::detail).containsExactly("background work was killed");
+        work.ended.complete(Exit.stopped());
     }
 
     @Test

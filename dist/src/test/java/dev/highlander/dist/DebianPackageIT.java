@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.highlander.dist.Packaged.Ended;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -46,6 +47,15 @@ class DebianPackageIT {
                     "usr/share/doc/highlander/examples/highlander@.service")) {
                 assertThat(root.resolve(file)).isNotEmptyFile();
             }
+            assertThat(Files.getPosixFilePermissions(root.resolve("etc/highlander/cron.yaml")))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            assertThat(root.resolve("lib/systemd/system/highlander-cron.service"))
+                    .content(UTF_8)
+                    .contains(
+                            " /etc/highlander/cron.yaml\n",
+                            "LogsDirectory=highlander-cron\n",
+                            "CacheDirectory=highlander-cron\n")
+                    .doesNotContain("User=", "%L/highlander/", "%L/highlander ", "%C/highlander-agent");
         }
     }
 

@@ -25,7 +25,8 @@ class ImportedFlagsTest {
                                         + " program word")
                         .toList();
 
-        String yaml = CrontabImport.of(Files.write(directory.resolve("tab"), lines), Optional.of("app"))
+        String yaml = CrontabImport.of(
+                        Files.write(directory.resolve("tab"), lines), Optional.of("app"), Optional.empty())
                 .yaml();
 
         assertThat(yaml.lines().filter(line -> line.contains("shell: ")))

@@ -177,7 +177,7 @@ final class AgentJob implements ScheduledCommand.Listener {
             pings.ifPresent(monitor -> monitor.ended(succeeded));
         }
         Singleton own = singleton;
-        if (own != null && hasTries && job.sameMachine().isEmpty()) {
+        if (own != null && hasTries && job.sameMachine().isEmpty() && !job.keepsBackground()) {
             own.stepDown(ASIDE);
         }
     }

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,6 @@ final class ScheduledCommand implements JobTask {
     private final Lease lease;
     private final Narrator narrator;
     private final Listener listener;
-    private final AtomicInteger inBackground = new AtomicInteger();
     /** Wakes the thread of the present run. Each run has its own, so that no callbacks pile up. */
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
 
@@ -85,10 +83,6 @@ final class ScheduledCommand implements JobTask {
         wake.complete(null);
     }
 
-    boolean hasBackground() {
-        return inBackground.get() > 0;
-    }
-
     @Override
     public void run(Run run) throws Exception {
         boolean succeeded = false;
@@ -121,8 +115,6 @@ final class ScheduledCommand implements JobTask {
         Exit exit = detached.getNow(null);
         if (exit != null) {
             ((CommandRun) run).leaveInBackground(child);
-            inBackground.incrementAndGet();
-            child.ended().thenRun(inBackground::decrementAndGet);
             launch.drain(OPEN_OUTPUT_NANOS);
         } else {
             if (!ended.isDone()) {

@@ -193,6 +193,7 @@ class JobFileTest {
                 "retries: 1, retry-pause: 1s",
                 "overlap: wait",
                 "same-machine: m",
+                "background: keep",
                 "started-by-anybody: true",
                 "ping: 'http://a'",
                 "");

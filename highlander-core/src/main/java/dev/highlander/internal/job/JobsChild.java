@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +43,7 @@ final class JobsChild implements Child {
     // Guarded by this.
     private final Set<RunThread> runs = new HashSet<>();
     /** The background work of runs, and whether an orderly stop has reached it. */
-    private final Map<Child, Boolean> background = new HashMap<>();
+    private final IdentityHashMap<Child, Boolean> background = new IdentityHashMap<>();
 
     private boolean stopping;
     /** Set once no run may start any more. */
