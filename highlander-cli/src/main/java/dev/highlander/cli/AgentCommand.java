@@ -84,7 +84,7 @@ final class AgentCommand extends PlaceCommand {
 
     @Option(
             names = "--crontab-format",
-            paramLabel = "FORMAT",
+            paramLabel = "KIND",
             order = 4,
             converter = CrontabImport.OfFormat.class,
             completionCandidates = CrontabImport.OfFormat.class,

@@ -41,6 +41,7 @@ class SettingsTest {
             Map.entry("check", List.of("false", "true", "false")),
             Map.entry("import", List.of("false", "true", "false")),
             Map.entry("user", List.of("null", "a", "b")),
+            Map.entry("crontab-format", List.of("null", "user", "system")),
             Map.entry("output-directory", List.of("null", "/a", "/b")),
             Map.entry("token-file", List.of("null", "/a", "/b")),
             Map.entry("control", List.of("false", "true", "false")),
