@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,9 +185,9 @@ class Keys {
         return actions.hasCome(until, now);
     }
 
-    /** The namespace whose nodes may have held a key. */
-    String usersOf(Contest contest) {
-        return contest.isShared || contest.isNumeric ? SeenLeases.ALL : namespace;
+    /** The namespaces whose nodes may have held a key. */
+    Predicate<String> usersOf(Contest contest) {
+        return other -> contest.isShared || contest.isNumeric || other.equals(namespace);
     }
 
     private void take(Contest contest, Reading key, Life life, Moment now) {

@@ -2,12 +2,10 @@ package dev.highlander.store.internal.protocol;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** The leases of the lives whose children may still run. A record without a seal may belong to any of them. */
 final class SeenLeases {
-    /** Stands for all namespaces, and for an unknown one. */
-    static final String ALL = "";
-
     private static final long NEVER = Long.MAX_VALUE;
 
     private final StoreRules rules;
@@ -42,14 +40,14 @@ final class SeenLeases {
         Seen seen = byLife.get(life.name());
         return life.isSealed()
                 ? life.seenAt() + rules.stillAfter(life.lease())
-                : stillAt(life, seen == null ? ALL : seen.namespace);
+                : stillAt(life, namespace -> seen != null && seen.namespace.equals(namespace));
     }
 
-    /** When an unsealed record stands still, if only the nodes of {@code namespace} use it. */
-    long stillAt(Reading record, String namespace) {
+    /** When an unsealed record stands still, if only the nodes of these namespaces use it. */
+    long stillAt(Reading record, Predicate<String> namespaces) {
         long until = record.seenAt() + rules.stillAfter(Math.max(rules.lease().nanos(), record.lease()));
         for (Seen seen : byLife.values()) {
-            if (namespace.equals(ALL) || seen.namespace.equals(ALL) || seen.namespace.equals(namespace)) {
+            if (namespaces.test(seen.namespace)) {
                 until = Math.max(until, Math.min(seen.countsUntil, record.seenAt() + rules.stillAfter(seen.lease)));
             }
         }

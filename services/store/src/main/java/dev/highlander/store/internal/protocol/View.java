@@ -57,7 +57,7 @@ final class View {
                         .findAny()
                         .map(keys::get)
                         .map(Reading::namespace)
-                        .orElse(SeenLeases.ALL)
+                        .orElse("")
                 : life.namespace();
     }
 

@@ -30,6 +30,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -190,11 +191,11 @@ enum Mutant {
                     }
 
                     @Override
-                    String usersOf(Contest contest) {
+                    Predicate<String> usersOf(Contest contest) {
                         if (mistakes.contains(NUMERIC_KEY_IGNORES_NEIGHBOURS)) {
-                            return identity.namespace().name();
+                            return identity.namespace().name()::equals;
                         }
-                        return mistakes.contains(OWN_LEASE_ONLY) ? "nobody" : super.usersOf(contest);
+                        return mistakes.contains(OWN_LEASE_ONLY) ? any -> false : super.usersOf(contest);
                     }
 
                     @Override

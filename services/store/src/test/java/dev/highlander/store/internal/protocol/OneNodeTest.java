@@ -129,6 +129,14 @@ final class OneNodeTest {
         assertGrantedAfter(waits * Q);
     }
 
+    /** Such a stand-in is left when a neighbour has taken its key back. */
+    @Test
+    void a_named_key_does_not_wait_for_a_stand_in_that_no_key_names() {
+        write(new Action.Create(RecordNames.ofLife("b"), new Content("b", 0, 0, 0, Map.of(Reading.LEASE, "600000"))));
+        node.claim(1, KEY, KEY, false, true);
+        assertGrantedAfter(Q);
+    }
+
     @Test
     void a_lease_no_longer_counts_when_its_life_is_over() {
         Item life = write(other.newLife(new Life("b", moment()), moment()));

@@ -59,6 +59,9 @@ final class SimRecovery {
         world.pass(2 * L);
         expect(world.judge.starts() == terms && allRun(world.nodes()), "a child has stopped without a fault");
         for (SimNode node : world.nodes()) {
+            // The neighbour's old lives stand still much later.
+            node.requests.removeIf(request ->
+                    request instanceof Action.Write write && write.name().contains(SimWorld.NEIGHBOUR));
             boolean renews = world.has(Fault.FOREIGN_ELECTOR) && node.works(world.keys.get(0));
             long beats = (long) (2 * L * 1.1 / node.lease.heartbeat()) + 1;
             boolean onlyBeats = node.requests.stream()
