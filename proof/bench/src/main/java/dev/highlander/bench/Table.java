@@ -51,7 +51,9 @@ final class Table {
         if (figures.count() == 0) {
             return "–";
         }
-        return figures.isScattered() ? time(figures.min()) + " to " + time(figures.max()) : time(figures.median());
+        return figures.max() > 0 && figures.isScattered()
+                ? time(figures.min()) + " to " + time(figures.max())
+                : time(figures.median());
     }
 
     private static Figures figures(Verdict verdict, Fault fault, Function<Takeover, OptionalLong> which) {
